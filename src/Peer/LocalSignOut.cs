@@ -2,7 +2,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model.Types.Sealed;
-using Hhs.Peer.Login;
 
 namespace Hhs.Peer;
 
@@ -18,13 +17,13 @@ internal sealed class LocalSignOut(LoopPeer peer)
             await WaitForDialsAsync().ConfigureAwait(false);
             await RequireRecoverableAsync().ConfigureAwait(false);
         }
-        var login = await peer.Loop.GetAsync(() => peer.Login).ConfigureAwait(false);
+        var login = await peer.Loop.GetAsync(() => peer.LoginClient).ConfigureAwait(false);
         for (int attempt = 1; ; attempt++)
         {
             long before = await CountEntriesAsync().ConfigureAwait(false);
             try
             {
-                await login.BeginSignOutAsync(lose).ConfigureAwait(false);
+                await (login?.BeginSignOutAsync(lose) ?? SignOutWithoutLoginAsync(lose)).ConfigureAwait(false);
                 return;
             }
             catch (HhsException refused) when (refused.Why.Code == RejectCode.Declined && attempt < Attempts)
@@ -33,6 +32,25 @@ internal sealed class LocalSignOut(LoopPeer peer)
                 if (await CountEntriesAsync().ConfigureAwait(false) == before) throw;
             }
         }
+    }
+
+    private async Task SignOutWithoutLoginAsync(bool lose)
+    {
+        var finishCheck = lose ? null : await BeginCheckAsync().ConfigureAwait(false);
+        // One work item, so that no write can come between the end of the check and the sign-out.
+        await peer.Loop.InvokeAsync(() =>
+        {
+            peer.Replicas.Commit();
+            if (finishCheck?.Invoke() is { } loss) throw LocalDataCheck.Refusal(loss);
+            peer.Replicas.IsSignedOut = true;
+        }).ConfigureAwait(false);
+    }
+
+    private async Task<Func<string?>> BeginCheckAsync()
+    {
+        int unreferencedFiles = await peer.Device.Attachments.CountUnreferencedAsync().ConfigureAwait(false);
+        var check = new LocalDataCheck(peer.Replicas, peer.Device, isOfServer: _ => false);
+        return await check.BeginAsync(unreferencedFiles, isCheckedByLogin: (_, _) => false).ConfigureAwait(false);
     }
 
     private Task<long> CountEntriesAsync() => peer.Loop.GetAsync(() =>
@@ -57,13 +75,13 @@ internal sealed class LocalSignOut(LoopPeer peer)
         await peer.CommitAsync().ConfigureAwait(false);
         // Even without an object here, the user may have given out a card.
         if (new DeviceUser(peer.Journal, peer.Identity).Secret is not null)
-            throw DataLossCheck.Refusal("your recovery phrase may be on this device only: write it down and have the app forget it first");
+            throw LocalDataCheck.Refusal("your recovery phrase may be on this device only: write it down and have the app forget it first");
         if (home.Objects.Count == 0) return;
         foreach (var one in home.Objects) await RequireDispensableAsync(one).ConfigureAwait(false);
         await peer.PrivateIndex.UpdateAsync().ConfigureAwait(false);
         await peer.CommitAsync().ConfigureAwait(false);
         if (home.Id is { } id && await peer.Device.LossByDropAsync(id, default).ConfigureAwait(false) is not null)
-            throw DataLossCheck.Refusal("your private objects may be on this device only: sync with a peer first");
+            throw LocalDataCheck.Refusal("your private objects may be on this device only: sync with a peer first");
     }
 
     private async Task RequireDispensableAsync(ContentHash id)
@@ -77,10 +95,10 @@ internal sealed class LocalSignOut(LoopPeer peer)
         // The phrase of a member who is no owner decrypts only through its paper device. In a group it must be a reader itself.
         bool opensByPhrase = group?.HasPhrase ?? own.Right == Right.Own;
         if (!opensByPhrase && own.Devices.All(IsThisDevice) && !await HasPaperDeviceAsync(handle, own.Person).ConfigureAwait(false))
-            throw DataLossCheck.Refusal($"only this device has your keys for '{name}': type your recovery phrase here once more");
+            throw LocalDataCheck.Refusal($"only this device has your keys for '{name}': type your recovery phrase here once more");
         // Only a takeover could replace the sealer of a group, even for the user's own next device.
         if (group is not null && IsThisDevice(group.Sealer))
-            throw DataLossCheck.Refusal($"this device makes the changes of '{name}' final, and no other device could go on with that");
+            throw LocalDataCheck.Refusal($"this device makes the changes of '{name}' final, and no other device could go on with that");
 
         bool IsThisDevice(string device) => keys.Has(KeyId.Parse(device));
     }

@@ -33,13 +33,14 @@ internal static partial class Page
     [JSExport]
     internal static string Open(bool hasKeyFile, bool delaysSync)
     {
+        LoginAssembly.LoadOnFirstUse();
         HostCrypto.Installed = new ScriptCrypto();
         BatchCrypto.Installed = new WebBatchCrypto();
         if (hasKeyFile) _store!.RecoveryKey = new WorkerKey();
         var journal = _store ?? (IJournal)new MemoryJournal();
         new UserSetting(journal).Recover(Note);
         var environment = PeerEnvironment.Default with { OnGroupGeneration = OnGroupGeneration, SyncDelay = delaysSync ? SyncDelayMax : null };
-        _peer = new(journal, PortFrames.ConnectAsync, WebCrypto.VerifyAsync, environment: environment, createLogin: PeerLogin.Create);
+        _peer = new(journal, PortFrames.ConnectAsync, WebCrypto.VerifyAsync, environment: environment, createLogin: LoginLoader.Create);
         _peer.PeersChanged += () => Tell(PeersChanged, "{}");
         _peer.Logged += Note;
         _peer.Erasing = OnErasing;

@@ -139,7 +139,8 @@ public sealed class GroupAppTests : IAsyncLifetime
     {
         Write("wwwroot/song #1.txt", new('a', GroupAppRelease.OwnFileBytesMax));
         Write("wwwroot/too-large.txt", new('a', GroupAppRelease.OwnFileBytesMax + 1));
-        Write("hhs-web/_framework/dotnet.js", Versioned);
+        Write("hhs-web/_framework/dotnet.js", $"{Versioned} _framework/Hhs.Login.0123456789.wasm");
+        Write("hhs-web/_framework/Hhs.Login.0123456789.wasm", "");
         Write("hhs-web/_framework/Hhs.Tab.outdated00.wasm", "");
         Write("wwwroot/notes.unknown-kind", "");
         await StartAsync();

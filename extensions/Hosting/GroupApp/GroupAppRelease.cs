@@ -27,6 +27,7 @@ internal sealed class GroupAppRelease(IWebHostEnvironment environment, GroupAppF
         string loader = files.FindInLibrary("_framework/dotnet.js")?.ReadText() ?? "";
         return files.ListLibrary()
             .Where(path => Path.GetExtension(path) is ".js" or ".wasm")
+            .Where(path => !path.StartsWith(LoginAssembly, StringComparison.Ordinal))
             .Where(path => WebFiles.HasVersion(path) ? loader.Contains(Path.GetFileName(path), StringComparison.Ordinal) : !IsStub(path));
     }
 
@@ -36,6 +37,9 @@ internal sealed class GroupAppRelease(IWebHostEnvironment environment, GroupAppF
     private bool IsStub(string path) => files.FindInLibrary(path) is { } file && file.ReadStart(StubStart.Length).SequenceEqual(StubStart);
 
     private static ReadOnlySpan<byte> StubStart => "import { internalModules }"u8;
+
+    // A page without a server does not load it. See src/Tab/LoginAssembly.cs.
+    private const string LoginAssembly = "_framework/Hhs.Login.";
 
     public const string Address = "release.json";
 

@@ -7,7 +7,7 @@ namespace Hhs.Peer.Login;
 /// A mark expires with any change of the log, the access or the keys. A collection without a valid mark is loaded as soon as its state is needed.
 /// So a mark that a crash has prevented costs one load, and never hides a write. Use the class on the event loop.
 /// </remarks>
-internal sealed class CleanCopies(CollectionTable collections, ServerLink link, SyncStateTracker states, OpenObjects objects)
+internal sealed class CleanCopies(CollectionTable collections, SyncStateTracker states, OpenObjects objects)
 {
     private readonly HashSet<ServerCollection> _changed = [];
 
@@ -48,7 +48,7 @@ internal sealed class CleanCopies(CollectionTable collections, ServerLink link, 
 
     private bool TryMark(ServerCollection collection)
     {
-        if (link.IsSignedOut || collection is not { IsRemoved: false, IsMoving: false, Keys.ReplacedCount: 0 }) return false;
+        if (objects.IsSignedOut || collection is not { IsRemoved: false, IsMoving: false, Keys.ReplacedCount: 0 }) return false;
         if (objects.FindOpen(collection.Id!.Value) is not { } driver || !states.IsDownloaded(collection)) return false;
         if (states.ComputeState(collection) is not { IsAllSaved: true, HasRejected: false } state) return false;
         return state.Access == collection.Access && collection.Tally.RejectedFiles.Count == 0 && collection.TryMarkClean(driver);

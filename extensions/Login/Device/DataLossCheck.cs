@@ -2,8 +2,6 @@ using Hhs.Actors.Audiences;
 using Hhs.Actors.Journal;
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
 using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.Login;
@@ -19,11 +17,8 @@ internal sealed class DataLossCheck(CollectionTable table, ServerLink link, Sync
     public async Task RunIfNoLossAsync(bool lose, Action action)
     {
         var loss = await WaitForNoLossAsync(lose ? () => Task.FromResult<Func<string?>>(() => null) : CheckStoreAsync, action).ConfigureAwait(false);
-        if (loss is not null) throw Refusal(loss);
+        if (loss is not null) throw LocalDataCheck.Refusal(loss);
     }
-
-    /// <summary>Returns the error of a sign-out that would lose data.</summary>
-    public static HhsException Refusal(string loss) => new(new(RejectCode.Declined, $"{loss}, or sign out with 'lose'"));
 
     /// <summary>Checks whether deleting a server-hosted collection from this device would lose data. Returns a description of that data, or null.</summary>
     /// <remarks>
@@ -60,33 +55,10 @@ internal sealed class DataLossCheck(CollectionTable table, ServerLink link, Sync
         // A file may be added to an item between the two counts. In this order, the second count still finds that file.
         int unreferencedFiles = await device.Attachments.CountUnreferencedAsync().ConfigureAwait(false);
         var finishServerCheck = await CheckCollectionsAsync(only: null).ConfigureAwait(false);
-        var (others, rejectedFiles) = await Loop
-            .GetAsync(() => (OtherObjects(), table.ById.ToDictionary(item => item.Key, item => item.Value.Tally.RejectedFiles)))
-            .ConfigureAwait(false);
-        var lastCopy = await FindLastCopyAsync(others.Select(other => other.Id)).ConfigureAwait(false);
-        int sharedFiles = await device.Attachments.CountSharedLocalOnlyAsync((id, file) => rejectedFiles.GetValueOrDefault(id)?.Contains(file) == false)
-            .ConfigureAwait(false);
-        return () =>
-        {
-            if (finishServerCheck() is { } loss) return loss;
-            if (others.Where(each => each.Id == lastCopy).Concat(OtherObjects().Except(others)).ToList() is [var other, ..])
-                return $"{NameOf(other.Id)} may be on this device only: sync it with a peer or delete it first";
-            if (sharedFiles > 0) return $"{sharedFiles} of your files may be on this device only: sync them with a peer first";
-            return unreferencedFiles > 0 ? $"{unreferencedFiles} of your files are not in any item yet: save them in items first" : null;
-        };
-    }
-
-    // Returns the first object that may exist only on this device. The objects are checked one at a time, because a check may load its object.
-    private async Task<ContentHash?> FindLastCopyAsync(IEnumerable<ContentHash> ids)
-    {
-        foreach (var id in ids)
-        {
-            bool isAtPeer = await Loop.GetAsync(() => objects.Unloaded.Find(id) is { IsGroup: false, Progress: { Peers: > 0, Untaken: 0 } })
-                .ConfigureAwait(false);
-            if (isAtPeer && await device.Attachments.LocalOnlyAsync(id, default).ConfigureAwait(false) is []) continue;
-            if (await device.LossByDropAsync(id, default).ConfigureAwait(false) is not null) return id;
-        }
-        return null;
+        var rejectedFiles = await Loop.GetAsync(() => table.ById.ToDictionary(item => item.Key, item => item.Value.Tally.RejectedFiles)).ConfigureAwait(false);
+        var finishLocalCheck = await new LocalDataCheck(objects, device, IsOfServer)
+            .BeginAsync(unreferencedFiles, (id, file) => rejectedFiles.GetValueOrDefault(id)?.Contains(file) == false).ConfigureAwait(false);
+        return () => finishServerCheck() ?? finishLocalCheck();
     }
 
     // Checks the server's collections: all of them for a sign-out, or a single collection before it is deleted.
@@ -121,30 +93,11 @@ internal sealed class DataLossCheck(CollectionTable table, ServerLink link, Sync
         link.IsConnected && collection is { MayHaveWritten: true, Answer.Error: null }
         && tracker.IsDownloaded(collection) && !tracker.HasServerAnnounced(collection);
 
-    // Returns the objects that the app's server does not store: local, encrypted and invited objects.
-    // Attachments are skipped, because they are checked together with the objects that use them.
-    // An object with only one entry is skipped, because it was never written to. The entries of a group include those of its logs.
-    // The user's index of encrypted objects is skipped, because it has no data of its own.
-    private List<(ContentHash Id, long Entries)> OtherObjects()
-    {
-        var skipped = AttachmentIndex.All(Journal).Keys.Concat(PrivateObjects.HomesIn(Journal)).ToHashSet();
-        var groupOfLog = GroupLogs.GroupsByLog(Journal);
-        return
-        [
-            .. Journal.Objects.GroupBy(stored => groupOfLog.GetValueOrDefault(stored.ObjectId, stored.ObjectId), stored => stored.EntryCount)
-                .Select(counts => (Id: counts.Key, Entries: counts.Sum()))
-                .Where(item => item.Entries > 1 && !skipped.Contains(item.Id) && !IsOfServer(item.Id)),
-        ];
-    }
-
     // Returns true if the object is a server-hosted collection, or the permissions object of such a collection.
     // A permissions object has no local name, so it is recognized by having the server's key in its allow list.
     private bool IsOfServer(ContentHash id) => table.ById.ContainsKey(id)
         || (link.Owner is not null && Journal.TryGetSetting(StoreKeys.Audience + id, out var text)
             && Audience.Read(text.Span) is Audience.Keys(var keys) && keys.Contains(link.Server));
-
-    private string NameOf(ContentHash id) =>
-        new LocalNames(Journal).All.FirstOrDefault(item => item.Id == id).Name is { } name ? $"'{name}'" : $"object {id}";
 
     public static readonly TimeSpan ServerTimeout = TimeSpan.FromSeconds(3);
 }

@@ -186,7 +186,7 @@ internal sealed class KeptCollections(CollectionTable collections, ServerLink li
     private void Update()
     {
         _isUpdatePosted = false;
-        if (!link.IsConnected || link.IsSignedOut) return;
+        if (!link.IsConnected || objects.IsSignedOut) return;
         foreach (var family in Active.Where(family => !_awaited.ContainsKey(family.Name))) CloseLeaving(family);
         _toClose.Clear();
         // Each batch of requests costs the server a commit, so the next one waits until half of the places are free.

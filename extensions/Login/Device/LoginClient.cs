@@ -65,7 +65,7 @@ internal sealed class LoginClient : ILoginClient
         _lossCheck = new(_collections, _link, _states, objects, device);
         Closer = new(_collections, _link, objects, _states, Copies, IsKept);
         Kept = new(_collections, _link, objects, _states, Closer);
-        Clean = new(_collections, _link, _states, objects);
+        Clean = new(_collections, _states, objects);
         _downloads = new(_collections, _link, objects, _states, Kept);
         StoreStates = new(_collections, _states, Kept, _downloads);
         Order = new(_link, new(_collections, _states, objects), Loop);
@@ -97,7 +97,7 @@ internal sealed class LoginClient : ILoginClient
 
     public StoredSchemas Schemas { get; }
 
-    /// <summary>The names of the server's collections that this device has opened.</summary>
+    /// <inheritdoc/>
     public IEnumerable<string> OpenedNames => Collections.Values.Select(collection => collection.Name);
 
     /// <summary>Whether the server has been added to the peers that this device stays connected to.</summary>
@@ -108,9 +108,6 @@ internal sealed class LoginClient : ILoginClient
 
     /// <summary>Called each time the server reports the logged-in user. The argument is true if the store belongs to that user.</summary>
     public Action<bool>? UserReported { get; set; }
-
-    /// <inheritdoc cref="ServerLink.IsSignedOut"/>
-    public bool IsSignedOut => _link.IsSignedOut;
 
     /// <inheritdoc cref="ServerLink.WhyUnreachable"/>
     public string? WhyUnreachable => _link.WhyUnreachable;
@@ -221,7 +218,7 @@ internal sealed class LoginClient : ILoginClient
     /// <summary>Begins a wait for the sync of a collection.</summary>
     public CollectionSyncGoal CreateGoal(ServerCollection collection) => new(collection, _link, _objects, _states, Order);
 
-    /// <summary>Says why the store is not synced although the server is connected. Returns null if it is synced, or not connected.</summary>
+    /// <inheritdoc/>
     public string? DescribeObstacle()
     {
         if (!_link.IsConnected) return null;
@@ -231,6 +228,15 @@ internal sealed class LoginClient : ILoginClient
         }
         return Kept.WhyNotListed?.Text;
     }
+
+    /// <inheritdoc/>
+    public bool HasName(string name) => Find(name) is not null;
+
+    /// <inheritdoc/>
+    public bool HasStates(ContentHash id) => _states.Has(id);
+
+    /// <inheritdoc/>
+    public bool AllowsSharedEntries(ContentHash id) => Collections.GetValueOrDefault(id) is not { } collection || Schemas.AllowsSharedEntries(collection.Name);
 
     /// <inheritdoc cref="CollectionTable.Find"/>
     public ServerCollection? Find(string name) => _collections.Find(name);
@@ -253,8 +259,7 @@ internal sealed class LoginClient : ILoginClient
     /// <inheritdoc cref="SyncStateTracker.ListRejected"/>
     public IReadOnlyList<RejectedWrite> ListRejected(ContentHash id) => _states.ListRejected(id);
 
-    /// <summary>Refuses all further writes, and asks the server to forget this device. The caller then deletes the store.</summary>
-    /// <exception cref="HhsException">Data would be lost, even after a short wait, and <paramref name="lose"/> is false.</exception>
+    /// <inheritdoc/>
     public async Task SignOutAsync(bool lose)
     {
         await BeginSignOutAsync(lose).ConfigureAwait(false);
@@ -263,7 +268,7 @@ internal sealed class LoginClient : ILoginClient
         await Task.WhenAny(closed, Task.Delay(DataLossCheck.ServerTimeout, Loop.Time)).ConfigureAwait(false);
     }
 
-    /// <summary>Signs out like <see cref="SignOutAsync"/>, but does not wait for the server.</summary>
+    /// <inheritdoc/>
     public Task BeginSignOutAsync(bool lose) => _lossCheck.RunIfNoLossAsync(lose, _link.SignOut);
 
     /// <summary>Throws if <see cref="SignOutAsync"/> would refuse now. It does not sign out.</summary>
@@ -435,7 +440,7 @@ internal sealed class LoginClient : ILoginClient
 
     private void OnWelcome(LoginFrames socket, LoginMessage.Welcome welcome)
     {
-        if (!CheckOwner(welcome) || IsSignedOut)
+        if (!CheckOwner(welcome) || _objects.IsSignedOut)
         {
             socket.Close("this store is not for that login");
             return;

@@ -10,7 +10,6 @@ internal sealed class LoginHooks(LoginClient login, GenerationMover mover, OpenO
 {
     public SecretKey? WriterOf(ContentHash id)
     {
-        if (login.IsSignedOut) return null;
         if (CollectionOf(id) is not { } collection) return objects.Identity;
         return collection is { Access: Access.Write, IsGone: false } ? collection.Keys.Signing : null;
     }

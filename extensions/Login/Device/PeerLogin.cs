@@ -9,9 +9,6 @@ internal static class PeerLogin
     {
         /// <summary>The client for the login at an app's server, created on first use. Use it on the event loop.</summary>
         public LoginClient Login => (LoginClient)(peer.LoginClient ??= Create(peer));
-
-        /// <summary>Whether the client has been created. Use it on the event loop.</summary>
-        public bool HasLogin => peer.LoginClient is not null;
     }
 
     /// <summary>Creates the client. Pass this method to the constructor of a peer whose store may have a login.</summary>

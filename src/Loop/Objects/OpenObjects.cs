@@ -104,7 +104,7 @@ internal sealed class OpenObjects(
         Snapshots = environment.Snapshots,
         OnAttachmentReferences = id => MayReferenceAttachments?.Invoke(id),
         OnUpgradeDue = () => environment.WakeUp?.Signal(),
-        WriterOf = id => Hooks is null ? identity : Hooks.WriterOf(id),
+        WriterOf = id => IsSignedOut ? null : Hooks is null ? identity : Hooks.WriterOf(id),
         BeforeWrite = (local, commands) => Hooks?.BeforeWrite(local, commands) ?? commands,
         BeforeUndo = (local, undo) => Hooks?.BeforeUndo(local, undo),
         StampFor = sender => (CallWrites.Of(sender)?.Stamps ?? environment.Stamps).Now(environment.Time),
@@ -134,6 +134,9 @@ internal sealed class OpenObjects(
 
     /// <summary>The hooks of the login at an app's server; null until this peer uses a login.</summary>
     public IObjectHooks? Hooks { get; set; }
+
+    /// <summary>Whether the user has signed out. All writes are then refused, and the host deletes the store.</summary>
+    public bool IsSignedOut { get; set; }
 
     public void OnSyncChanged(ContentHash id) => SyncChanged?.Invoke(id);
 

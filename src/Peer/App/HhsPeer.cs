@@ -560,7 +560,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
             running.Guard?.ExemptCurrentTask();
             if (!lose) await Lifetime.ConfirmStoreAsync(running.Peer).ConfigureAwait(false);
             if (Server is null) await new LocalSignOut(running.Peer).RunAsync(lose).ConfigureAwait(false);
-            else await running.Peer.Login.SignOutAsync(lose).ConfigureAwait(false);
+            else await running.Peer.LoginClient!.SignOutAsync(lose).ConfigureAwait(false);
             return true;
         }
     }

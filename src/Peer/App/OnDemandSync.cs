@@ -27,12 +27,12 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
         {
             peer.SetOnline(false);
             peer.SetOnline(true);
-            hasOtherPeers = app.Via.Count > 0 || peer.Peers.Count > (server is not null && peer.Login.IsDialling ? 1 : 0);
-            if (server is not null) serverNames = [.. peer.Login.OpenedNames.Union(app.ServerCollections.Pending)];
+            hasOtherPeers = app.Via.Count > 0 || peer.Peers.Count > (Login is { IsDialling: true } ? 1 : 0);
+            if (Login is not null) serverNames = [.. Login.OpenedNames.Union(app.ServerCollections.Pending)];
         }).ConfigureAwait(false);
         if (!hasOtherPeers && server is null) return false;
         // If the server is not being dialled yet, ask for its key again. Dialling needs that key, and the earlier HTTP request for it may have failed.
-        if (server is not null && !peer.Login.IsDialling) _ = server.CheckLoginAsync(peer, CancellationToken.None);
+        if (Login is { IsDialling: false }) _ = server!.CheckLoginAsync(peer, CancellationToken.None);
         await peer.PrivateIndex.UpdateAsync().ConfigureAwait(false);
         var withPeers = hasOtherPeers ? SyncAllWithPeersAsync(cancel) : Task.CompletedTask;
         await Task.WhenAll([.. serverNames.Select(name => SyncWithServerAsync(name, cancel)), withPeers]).ConfigureAwait(false);
@@ -45,13 +45,15 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
     /// <summary>Logs the reason for a timeout if a peer or the server is connected, because no connection shows an error then.</summary>
     public void LogTimeout() => peer.Loop.Post(() =>
     {
-        if (server is not null && peer.Login.DescribeObstacle() is { } reason) peer.Replicas.Log($"SyncAsync has timed out: {reason}");
+        if (Login?.DescribeObstacle() is { } reason) peer.Replicas.Log($"SyncAsync has timed out: {reason}");
         else if (!_unsynced.IsEmpty && peer.Peers.Any(state => state.IsConnected))
         {
             string troubles = string.Concat(peer.Peers.Where(state => state is { IsConnected: true, Trouble: not null }).Select(state => $"; {state.Trouble}"));
             peer.Replicas.Log($"SyncAsync has timed out: it waits until a peer has all changes and attachments of {NamesOf(_unsynced.Keys)}{troubles}");
         }
     });
+
+    private ILoginClient? Login => server is null ? null : peer.LoginClient;
 
     private string NamesOf(IEnumerable<ContentHash> ids)
     {
@@ -87,7 +89,7 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
 
     private List<ContentHash> OwnObjects()
     {
-        var named = new LocalNames(peer.Journal).All.Where(named => server is null || peer.Login.Find(named.Name) is null).Select(named => named.Id)
+        var named = new LocalNames(peer.Journal).All.Where(named => Login?.HasName(named.Name) != true).Select(named => named.Id)
             .Except(UnsharedObjects.In(peer.Journal));
         return [.. peer.PrivateIndex.Home.Id is { } index ? named.Append(index).Distinct() : named.Distinct()];
     }

@@ -17,15 +17,15 @@ internal sealed class RunningPeer
         if (app.Server is not null) (Guard, Server) = (new(store.Journal, app.RequireLogin, platform.Login.IsConfirmed), new(app.Server, app.Token));
         // The event loop and the background work inherit this exemption, so they can use the store while the app's calls are refused.
         Guard?.ExemptCurrentTask();
-        Peer = new(store.Journal, ConnectAsync, platform.Verify, app.Types, CreateEnvironment(), PeerLogin.Create)
+        Peer = new(store.Journal, ConnectAsync, platform.Verify, app.Types, CreateEnvironment(), LoginLoader.Create)
         {
             NoPeerMessage = NoPeerMessage,
             CheckCaller = () => Guard?.ThrowIfRefused(),
         };
         Peer.Logged += warn;
         Peer.Replicas.VerifiesAllSignatures = app.VerifyAllSignatures;
-        // The login client is created on first access. Access it now, so that two threads cannot race to create it later.
-        if (Server is not null) _ = Peer.Login;
+        // The login client is otherwise created on first access. Create it now, so that two threads cannot race to create it later.
+        if (Server is not null) Peer.LoginClient ??= LoginLoader.Create(Peer);
         addresses.Peers.ForEach(Peer.AddPeer);
         addresses.BlindRelays.ForEach(Peer.AddBlindRelay);
         Server?.Start(Peer, Guard!);
@@ -45,7 +45,7 @@ internal sealed class RunningPeer
 
     public LoginProgress LoginProgress => new(_hasAwaitedLogin || _platform.Login.WasAwaited, Guard?.IsConfirmed == true);
 
-    public bool IsSignedOut => Peer.HasLogin && Peer.Login.IsSignedOut;
+    public bool IsSignedOut => Peer.Replicas.IsSignedOut;
 
     /// <summary>After <see cref="StopAsync"/>, the outcome of erasing the files of a user who has signed out.</summary>
     public Task Erased { get; private set; } = Task.CompletedTask;

@@ -67,13 +67,7 @@ internal sealed class AddBatch
     }
 
     // A check that reads its own map sees only the items of earlier entries. So the server decides for its maps.
-    private bool MayShareEntries()
-    {
-        var peer = _call.Peer;
-        if (!peer.HasLogin) return true;
-        var collection = peer.Login.Collections.GetValueOrDefault(peer.Replicas.Redirects.Resolve(_call.Id("id")));
-        return collection is null || peer.Login.Schemas.AllowsSharedEntries(collection.Name);
-    }
+    private bool MayShareEntries() => _call.Peer.LoginClient?.AllowsSharedEntries(_call.Peer.Replicas.Redirects.Resolve(_call.Id("id"))) ?? true;
 
     private StoredItem? Parse(PageItems parser, int index, string key, string line)
     {

@@ -24,7 +24,7 @@ internal sealed class CallArguments(LoopPeer peer, Literal.Map arguments)
     {
         // Following a closed collection would make the peer search for it without end.
         if (Flag("isOfServer") && await peer.Loop.GetAsync(() => LoginCalls.IsClosed(peer, Id("id"))).ConfigureAwait(false))
-            throw new HhsException(OpenViews.Closed);
+            throw new HhsException(RemovedData.Closed);
         peer.Names.WarnIfReplaced(Id("id"));
         var handle = await peer.FollowAsync(Id("id")).ConfigureAwait(false);
         if (Flag("private")) handle = handle.RequirePrivate();

@@ -1,4 +1,5 @@
 using System.Text;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -25,7 +26,7 @@ internal static class CallText
     public static string FormatError(Exception failure) => failure switch
     {
         // A closed collection has its own code, because views take it as their normal end.
-        HhsException refused when refused.Why == OpenViews.Closed => $"-Dropped {failure.Message}",
+        HhsException refused when refused.Why == RemovedData.Closed => $"-Dropped {failure.Message}",
         // The page shows the reason to its user, and keeps the rest for the developer.
         TransactionRefusedException { Reason: SettledReason.RuleFails rule } => $"-RuleFails {GroupRuleCalls.FailureToJson(rule)}",
         HhsException refused => $"-{refused.Why.Code} {failure.Message}",

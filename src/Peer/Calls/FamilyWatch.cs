@@ -69,7 +69,7 @@ internal sealed class FamilyWatch(
             await foreach (var items in follow(member.Name, new(peer, member.Id), cancel).ConfigureAwait(false))
                 _events.Writer.TryWrite(() => Report(member, items));
         }
-        catch (HhsException failure) when (failure is ObjectNotHereException || failure.Why == OpenViews.Closed)
+        catch (HhsException failure) when (failure is ObjectNotHereException || failure.Why == RemovedData.Closed)
         {
             _events.Writer.TryWrite(() => OnLeft(member));
         }

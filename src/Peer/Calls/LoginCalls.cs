@@ -34,15 +34,15 @@ internal static class LoginCalls
     /// <summary>Streams the state of an object's sync with the server, or else with peers.</summary>
     public static async IAsyncEnumerable<Literal> StatesAsync(LoopPeer peer, ContentHash id, [EnumeratorCancellation] CancellationToken cancel)
     {
-        bool hasServer = await peer.Loop.GetAsync(() => peer.HasLogin && peer.Login.States.Has(id)).ConfigureAwait(false);
-        var states = hasServer ? peer.Login.StatesAsync(id, cancel) : new RelaySyncStates(peer).OfObjectAsync(id, cancel);
+        bool hasServer = await peer.Loop.GetAsync(() => peer.LoginClient?.HasStates(id) == true).ConfigureAwait(false);
+        var states = hasServer ? peer.LoginClient!.StatesAsync(id, cancel) : new RelaySyncStates(peer).OfObjectAsync(id, cancel);
         await foreach (var state in states.ConfigureAwait(false)) yield return ToJson(state);
     }
 
     /// <summary>Streams the sync state of all collections together.</summary>
     public static async IAsyncEnumerable<Literal> StoreStatesAsync(LoopPeer peer, bool hasServer, [EnumeratorCancellation] CancellationToken cancel)
     {
-        var states = hasServer ? peer.Login.StoreStates.StatesAsync(cancel) : new RelaySyncStates(peer).OfStoreAsync(cancel);
+        var states = hasServer ? StatesWithServerAsync(peer, cancel) : new RelaySyncStates(peer).OfStoreAsync(cancel);
         await foreach (var state in states.ConfigureAwait(false))
         {
             var rejected = state.Rejected.SelectMany(each => each.Value.Select(write => ToJson(write).With("name", each.Key)));
@@ -66,13 +66,7 @@ internal static class LoginCalls
     public static bool IsClosed(LoopPeer peer, ContentHash id) => !peer.Replicas.Has(peer.Replicas.Redirects.Resolve(id));
 
     /// <summary>Returns the server's schema for the map or family of a call, or null. Call it on the event loop.</summary>
-    public static Literal.Array? SchemaOf(CallArguments call)
-    {
-        if (call.Has("family")) return call.Peer.Login.Schemas.Find($"{call.Text("family")}/");
-        if (!call.Flag("isOfServer")) return null;
-        var collection = call.Peer.Login.Collections.GetValueOrDefault(call.Peer.Replicas.Redirects.Resolve(call.Id("id")));
-        return collection is null ? null : call.Peer.Login.Schemas.Find(collection.Name);
-    }
+    public static Literal.Array? SchemaOf(CallArguments call) => call.Has("family") || call.Flag("isOfServer") ? FindSchema(call) : null;
 
     /// <summary>Streams the results of a live query, and starts it again whenever the server has sent a new schema.</summary>
     public static async IAsyncEnumerable<Literal> RestartOnNewSchemaAsync(
@@ -94,6 +88,19 @@ internal static class LoginCalls
             await stop.CancelAsync().ConfigureAwait(false);
             await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    // Their callers also run without a login: see LoginLoader.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static IAsyncEnumerable<StoreSyncState> StatesWithServerAsync(LoopPeer peer, CancellationToken cancel) =>
+        peer.Login.StoreStates.StatesAsync(cancel);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static Literal.Array? FindSchema(CallArguments call)
+    {
+        if (call.Has("family")) return call.Peer.Login.Schemas.Find($"{call.Text("family")}/");
+        var collection = call.Peer.Login.Collections.GetValueOrDefault(call.Peer.Replicas.Redirects.Resolve(call.Id("id")));
+        return collection is null ? null : call.Peer.Login.Schemas.Find(collection.Name);
     }
 
     private static void Dismiss(LoopPeer peer, string? name)

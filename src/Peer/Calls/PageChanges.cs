@@ -44,13 +44,13 @@ internal static class PageChanges
         {
             await foreach (var state in LoginCalls.StatesAsync(peer, handle.Root, cancel).ConfigureAwait(false)) yield return state;
             cancel.ThrowIfCancellationRequested();
-            throw new HhsException(OpenViews.Closed);
+            throw new HhsException(RemovedData.Closed);
         }
         if (call.TextOrNull("as") == "unsaved")
         {
             await foreach (var keys in LoginCalls.UnsavedKeysAsync(peer, handle.Root, items.Table, cancel).ConfigureAwait(false)) yield return keys;
             cancel.ThrowIfCancellationRequested();
-            throw new HhsException(OpenViews.Closed);
+            throw new HhsException(RemovedData.Closed);
         }
         if (call.TextOrNull("as") == "presence")
         {

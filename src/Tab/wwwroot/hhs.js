@@ -54,7 +54,7 @@ export async function open({
   if (!lastVisit) await refreshed;
   const storeName = why ? undefined : store ?? ofUser ?? await defaultStore(from);
   if (!login && !why) await LocalUser.finishSignOut(storeName);
-  const link = why ? new OwnLink(from, why, onLoading) : new SharedLink(from, storeName, onLoading, refreshed, allowMemory);
+  const link = why ? new OwnLink(from, why, onLoading, !!server) : new SharedLink(from, storeName, onLoading, refreshed, allowMemory, !!server);
   if (!why && syncAfter) link.delaySync(syncAfter);
   if (!why) link.site = { runtime: from, store: storeName };
   const localUser = login ? null : new LocalUser(link, storeName);

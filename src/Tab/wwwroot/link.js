@@ -327,7 +327,7 @@ export class PeerWorker {
   #end;
   #onLoading;
 
-  constructor(runtime, onLoading) {
+  constructor(runtime, onLoading, hasServer) {
     this.#onLoading = onLoading;
     this.over = new Promise(over => { this.#end = over; });
     this.#opened = new Promise((done, failed) => {
@@ -336,7 +336,7 @@ export class PeerWorker {
         failed(new HhsError('Failed', why));
       };
       try {
-        this.#worker = new Worker(new URL('worker.js', runtime), { type: 'module' });
+        this.#worker = new Worker(new URL('worker.js', runtime), { type: 'module', name: hasServer ? 'hhs with login' : 'hhs' });
       } catch (failure) {
         return fail(failure.message);
       }
@@ -387,9 +387,9 @@ export class PeerWorker {
 export class OwnLink extends Link {
   #worker;
 
-  constructor(runtime, notKept, onLoading) {
+  constructor(runtime, notKept, onLoading, hasServer) {
     super();
-    this.#worker = new PeerWorker(runtime, onLoading);
+    this.#worker = new PeerWorker(runtime, onLoading, hasServer);
     this.#worker.take = message => this.take(message);
     this.ready = this.#worker.open({ notKept }).then(ready => {
       this.idempotent = ready.idempotent;

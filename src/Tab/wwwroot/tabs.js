@@ -51,13 +51,15 @@ export class SharedLink extends Link {
   #unanswered = 0;   // how often that one was asked in vain whether it is there
   #isHidden = true;  // that one: browsers suspend such tabs
   #takeOver;
+  #hasServer;
   #hasCommitFailed = false;   // in IndexedDB: the next worker then measures the free space
   #delaysSync = false;
   #frame = null;     // whose locks this tab uses, once the data of the site were deleted
 
-  constructor(runtime, store, onLoading, refreshed, allowsMemory) {
+  constructor(runtime, store, onLoading, refreshed, allowsMemory, hasServer) {
     super();
     this.#allowsMemory = allowsMemory;
+    this.#hasServer = hasServer;
     [this.#runtime, this.#store, this.#onLoading, this.#refreshed] = [runtime, store, onLoading, refreshed];
     this.ready = new Promise((done, failed) => { this.#settle = { done, failed }; });
     this.#enter();
@@ -170,7 +172,7 @@ export class SharedLink extends Link {
   // Has the store until it is closed, or lost.
   async #lead() {
     if (this.identity && this.#notKept !== undefined && await this.#renewLocks()) return;
-    const peer = this.#spare?.isAlive ? this.#spare : new PeerWorker(this.#runtime, this.#onLoading);
+    const peer = this.#spare?.isAlive ? this.#spare : new PeerWorker(this.#runtime, this.#onLoading, this.#hasServer);
     const turn = this.#turn = new Turn(peer, this.#locks, [`hhs ${this.#store}`, tabLock(this.#id)], (tab, message) => this.#tell(tab, message));
     peer.take = message => this.#pass(message);
     if (peer === this.#spare) this.#replaceIfStuck(peer, turn);
@@ -264,7 +266,7 @@ export class SharedLink extends Link {
     for (const one of wishes) this.hearWish(...one);
     this.beginAnew(identity);
     if (this.#spare?.isAlive) return;
-    this.#spare = new PeerWorker(this.#runtime);
+    this.#spare = new PeerWorker(this.#runtime, undefined, this.#hasServer);
     Promise.race([this.#spare.load(), pause(LoadMs)]).then(() => this.#settle.done({ notKept }));
   }
 

@@ -15,11 +15,14 @@ const generations = new Map();
 let idempotent;   // the names of the calls that may be repeated; set when the peer has started
 let page, started, login, serverAddress, onLogin, last = 0;
 let lastCheck = 'unanswered';   // the result of the page's last request to the app's server: a key of LoginTroubles
+let loginAssembly;   // its address, if it is left out of the runtime's download
 let nextDialAt = 0;   // set while that server redirects to a login page
 
 // Where a part of it does not come, the runtime may wait for ever. All that it gives up for has a status.
 const broken = new Promise((_, failed) => addEventListener('unhandledrejection', ({ reason }) => { if (reason?.status !== undefined) failed(reason); }));
 broken.catch(() => {});
+
+dotnet.withModuleConfig({ onConfigLoaded: leaveOutLogin });
 
 onmessage = async ({ data }) => {
   const { tab, n } = data;
@@ -178,6 +181,7 @@ async function load() {
   const parts = [];   // those that dotnet.download() leaves out
   dotnet.withModuleConfig({
     onConfigLoaded: ({ resources }) => {
+      leaveOutLogin({ resources });
       for (const { name } of [...resources.jsModuleNative, ...resources.jsModuleRuntime]) parts.push(import(`./_framework/${name}`));
       const [wasm] = resources.wasmNative, url = new URL(`_framework/${wasm.name}`, location.href).href;
       wasm.pendingDownload = { name: wasm.name, url, response: whole(url, wasm.hash) };
@@ -187,6 +191,30 @@ async function load() {
   await Promise.race([dotnet.download().then(() => Promise.all(parts)), broken]);
   if (await opfs.usesIndexedDb().catch(() => false)) await importIndexedDb();
   if ((await listFiles().catch(() => [])).some(name => name.includes(ResultsInfix))) await import('./results-file.js').catch(() => {});
+}
+
+/**
+ * A page without a server does not need the login's code. link.js names the worker of a page that has one.
+ * @param {{ resources: { assembly: { name: string }[] } }} config
+ */
+function leaveOutLogin({ resources }) {
+  const index = resources.assembly.findIndex(({ name }) => name.startsWith('Hhs.Login.'));
+  if (self.name === 'hhs with login' || index < 0) return;
+  const [{ name }] = resources.assembly.splice(index, 1);
+  loginAssembly = `_framework/${name}`;
+}
+
+/**
+ * The request is synchronous, because the runtime asks for an assembly in the middle of a call. See LoginAssembly.cs.
+ * @returns {Uint8Array}
+ */
+function downloadLogin() {
+  const request = new XMLHttpRequest();
+  request.open('GET', loginAssembly, false);
+  request.responseType = 'arraybuffer';
+  request.send();
+  if (request.status !== 200) throw new Error(`${loginAssembly} is not there: ${request.status}`);
+  return new Uint8Array(request.response);
 }
 
 // The names of these files have no version, so the browser's cache may have those of an earlier release.
@@ -310,7 +338,7 @@ async function start({ store, notKept, isWatched, isCached, delaysSync = false, 
   // What runs often is compiled. That costs more than it gains as early as the runtime begins with it: a first sync took a third more of the processor.
   const made = dotnet.withRuntimeOptions(['--jiterpreter-minimum-trace-hit-count=20000']).create();
   const [runtime, why] = await Promise.race([Promise.all([made, notKept ?? openStoreWithResults(store, how)]), broken]);
-  runtime.setModuleImports('worker', { tell, eraseResults, setGeneration, note: warn });
+  runtime.setModuleImports('worker', { tell, eraseResults, setGeneration, downloadLogin, note: warn });
   runtime.setModuleImports('file', storage.calls);
   runtime.setModuleImports('crypto', cryptoCalls(runtime));
   runtime.setModuleImports('blobs', blobCalls);

@@ -40,7 +40,7 @@ public sealed class AppProcessTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_app_depends_only_on_the_expected_libraries_and_works_without_libsodium_and_dynamic_code()
+    public async Task An_app_depends_only_on_the_expected_libraries_and_works_without_libsodium_dynamic_code_and_the_logins_code()
     {
         using var needs = JsonDocument.Parse(await File.ReadAllTextAsync(Path.Join(AppContext.BaseDirectory, "Hhs.DeviceProgram.deps.json"), Cancel));
         string[] libraries = [.. needs.RootElement.GetProperty("libraries").EnumerateObject().Select(library => library.Name.Split('/')[0])];
@@ -53,7 +53,7 @@ public sealed class AppProcessTests : Apps
 
         // Without the list of its libraries, the program takes those of its folder.
         string copy = Directory.CreateDirectory(FolderOf("program")).FullName;
-        string[] files = [AppProcess.FileName, "Hhs.DeviceProgram.runtimeconfig.json", .. managed.Select(name => $"{name}.dll")];
+        string[] files = [AppProcess.FileName, "Hhs.DeviceProgram.runtimeconfig.json", .. managed.Except(["Hhs.Login"]).Select(name => $"{name}.dll")];
         foreach (string file in files) File.Copy(Path.Join(AppContext.BaseDirectory, file), Path.Join(copy, file));
         string native = Path.Join(AppContext.BaseDirectory, "runtimes", PortableRuntime, "native");
         foreach (string file in Directory.GetFiles(AppContext.BaseDirectory, "SQLitePCLRaw*").Concat(Directory.GetFiles(native, "*e_sqlite3*")))

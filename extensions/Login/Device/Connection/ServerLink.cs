@@ -34,11 +34,6 @@ internal sealed class ServerLink(OpenObjects objects, Connections connections, R
     /// <summary>The reason why the server refuses this device, which has synced with a copy of it. It outlasts the connection, unlike a failure.</summary>
     public string? AddressRefusal { get; private set; }
 
-    /// <summary>
-    /// Whether the user has signed out, so that the store must be deleted. It becomes true once the sign-out's check for data loss has passed.
-    /// </summary>
-    public bool IsSignedOut { get; private set; }
-
     /// <summary>The reason why no answer of the server can be expected now; null while connected or connecting.</summary>
     public string? WhyUnreachable => !connections.IsOnline ? "you are offline" : IsConnected ? null : Failure?.Why;
 
@@ -69,7 +64,7 @@ internal sealed class ServerLink(OpenObjects objects, Connections connections, R
     /// <summary>Records the sign-out, and asks the server to forget this device.</summary>
     public void SignOut()
     {
-        IsSignedOut = true;
+        objects.IsSignedOut = true;
         _outbox.Add(new LoginMessage.Ended());
         Flush();
     }

@@ -138,7 +138,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
     {
         foreach (var id in dropped)
         {
-            objects.Close(id, OpenViews.Closed);
+            objects.Close(id, RemovedData.Closed);
             connections.OnObjectChanged(id);
         }
     }

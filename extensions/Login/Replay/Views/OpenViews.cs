@@ -47,7 +47,7 @@ internal sealed class OpenViews
 
     /// <summary>
     /// Tells the subscribers that all contents are removed, if no log follows.
-    /// Call it after <see cref="CaptureAll"/>, and just before ending the object with <see cref="Closed"/>.
+    /// Call it after <see cref="CaptureAll"/>, and just before ending the object with <see cref="RemovedData.Closed"/>.
     /// </summary>
     public void ReportEmpty()
     {
@@ -74,9 +74,6 @@ internal sealed class OpenViews
         foreach (var (subscriber, change) in _subscribers)
             reopened.Resume(subscriber, change.Delta, () => change.Complete(target, kept, log.FrontierVersion));
     }
-
-    /// <summary>The reason for calls and subscriptions whose collection has left this device.</summary>
-    public static readonly Reject Closed = RemovedData.Closed;
 
     private static DagVersion FirstVersionOf(DagLog log) => log.Count == 0 ? DagVersion.Empty : log.VersionOf(0);
 }

@@ -35,7 +35,7 @@ internal sealed class TurnSubscription(TabTurn turn, ContentHash id, IObjectDelt
 
     private ContentHash CurrentId => Objects.Redirects.Resolve(id);
 
-    private ServerCollection? Collection => turn.Peer.HasLogin ? turn.Peer.Login.Collections.GetValueOrDefault(CurrentId) : null;
+    private ServerCollection? Collection => (turn.Peer.LoginClient as LoginClient)?.Collections.GetValueOrDefault(CurrentId);
 
     /// <summary>Subscribes. Call it on the peer's event loop.</summary>
     public void Start()
