@@ -16,7 +16,7 @@ public sealed class OutdatedPeerTests : IDisposable
     public void Dispose() => _folders.Dispose();
 
     [Theory(Timeout = Hang.Test)]
-    [InlineData(5), InlineData(null)]
+    [InlineData(LoginMessage.CurrentVersion - 1), InlineData(null)]
     public Task An_outdated_device_is_told_to_update_and_delivers_its_unsaved_writes_afterwards(int? version) => RefuseAndUpdateAsync(
         "this app is out of date",
         device => device.Outgoing = message => message switch
@@ -28,7 +28,7 @@ public sealed class OutdatedPeerTests : IDisposable
     [Fact(Timeout = Hang.Test)]
     public Task A_device_reports_an_outdated_server_and_delivers_its_unsaved_writes_after_the_servers_update() => RefuseAndUpdateAsync(
         "the server is out of date",
-        device => device.Incoming = message => message is LoginMessage.Welcome welcome ? welcome with { Version = 5 } : message);
+        device => device.Incoming = message => message is LoginMessage.Welcome welcome ? welcome with { Version = 6 } : message);
 
     private async Task RefuseAndUpdateAsync(string trouble, Action<UserDevice> makeOutdated)
     {
@@ -36,9 +36,8 @@ public sealed class OutdatedPeerTests : IDisposable
         await using var server = new TeamServer { Collections = AddBoards };
         server.Rights[("carl", Board)] = Access.Write;
         await server.StartAsync((builder, _) => builder.Configuration["Hhs:data-directory"] = _folders.At("unsaved/server"));
-        using var store = SqliteJournal.Open(_folders.At("unsaved/carl/device.db"), SqliteOptions.Device);
 
-        await using (var outdated = await UserDevice.LogInAsync(server, "carl", store, configure: makeOutdated))
+        await using (var outdated = await UserDevice.LogInAsync(server, "carl", OpenStore(), configure: makeOutdated))
         {
             var refused = await outdated.WhenAsync(state => state.Trouble?.Contains(trouble) == true, Board);
             Assert.Equal((SyncStatus.Offline, Access.Write, 3), (refused.Status, refused.Access, refused.Unsaved));
@@ -46,8 +45,10 @@ public sealed class OutdatedPeerTests : IDisposable
         }
         Assert.Equal(["c1"], await server.TitlesAsync("shared"));
 
-        await using var updated = await UserDevice.LogInAsync(server, "carl", store);
+        await using var updated = await UserDevice.LogInAsync(server, "carl", OpenStore());
         Assert.Equal("bad", Assert.Single((await updated.SavedAsync(Board)).Refused).Key);
         Assert.Equal(["c1", "c2", "c3", "c4"], await server.TitlesAsync("shared"));
     }
+
+    private SqliteJournal OpenStore() => SqliteJournal.Open(_folders.At("unsaved/carl/device.db"), SqliteOptions.Device);
 }

@@ -316,7 +316,7 @@ internal abstract record LoginMessage
     public const int FirstVersion = 1;
 
     /// <summary>The protocol version of this release. A server and a device each refuse a peer with a lower one.</summary>
-    public const int CurrentVersion = 6;
+    public const int CurrentVersion = 7;
 
     /// <summary>The maximum length of a reason. With the longest name and key, a message fits its size limit even if every character is escaped.</summary>
     public const int ReasonUnitsMax = 400;
