@@ -63,7 +63,7 @@ public sealed class HostTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_actor_system_built_without_ClusterNode_Configure_gets_an_error_that_says_so()
+    public async Task An_actor_system_that_does_not_suit_a_cluster_node_gets_an_error_that_says_why()
     {
         using var certificates = new Certificates();
         string tls = Certificates.Hocon(certificates.For("one"));
@@ -73,30 +73,16 @@ public sealed class HostTests
             "the actor system listens without TLS: build its configuration with ClusterNode.Configure");
         await Told(ConfigurationFactory.ParseString("akka.actor.provider = cluster").WithFallback(TestCluster.Hasty),
             "the actor system lacks what nodes of a cluster need: build its configuration with ClusterNode.Configure");
+        await Told(Over("akka.remote.dot-netty.tcp.enable-ssl = on", ClusterNode.Configure(TestCluster.Hasty.WithFallback(tls))), "enable-ssl: TLS between nodes");
+        await Told(Over("akka.remote.dot-netty.tcp.maximum-frame-size = 256000b", ClusterNode.Configure(TestCluster.Hasty)), "maximum-frame-size is 256000 bytes");
+
+        static Config Over(string hocon, Config config) => ConfigurationFactory.ParseString(hocon).WithFallback(config);
 
         async Task Told(Config config, string what)
         {
             var system = ActorSystem.Create("shop", config);
             var failure = await Branch(system, "branch", "sync").Ask<Status.Failure>(NodeProtocol.GetReady.Instance, Eventually.Patience, TestContext.Current.CancellationToken);
             Assert.Contains(what, Assert.IsType<ConfigurationException>(failure.Cause).Message, StringComparison.Ordinal);
-            ((ExtendedActorSystem)system).Abort();
-            await system.WhenTerminated;
-        }
-    }
-
-    [Fact(Timeout = Hang.Test)]
-    public async Task A_node_with_its_own_TLS_starts_although_the_app_also_switches_Akkas_on()
-    {
-        using var certificates = new Certificates();
-        var config = ClusterNode.Configure(TestCluster.Hasty.WithFallback(Certificates.Hocon(certificates.For("one"))));
-        var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString("akka.remote.dot-netty.tcp.enable-ssl = on").WithFallback(config));
-        try
-        {
-            var node = Branch(system, "branch", "sync");
-            Assert.IsType<NodeProtocol.Ready>(await node.Ask(NodeProtocol.GetReady.Instance, Eventually.Patience, TestContext.Current.CancellationToken));
-        }
-        finally
-        {
             ((ExtendedActorSystem)system).Abort();
             await system.WhenTerminated;
         }

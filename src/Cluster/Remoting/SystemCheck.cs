@@ -10,7 +10,6 @@ using Hhs.Cluster.Wire;
 namespace Hhs.Cluster.Remoting;
 
 /// <summary>Checks that a running actor system suits a cluster node. Only that system shows the result of all of an app's settings.</summary>
-/// <remarks>A setting with which a node can still work fails the start only with <c>WithHhsCluster</c>. Other apps get a warning.</remarks>
 internal static class SystemCheck
 {
     /// <param name="system">The node's actor system.</param>
@@ -28,8 +27,10 @@ internal static class SystemCheck
         CheckTls(system);
         CheckFrameSize(system, peerFrameBytesMax);
         if (ClusterSettings.IsConfigured(config)) CheckAddresses(system);
-        if (IsStrict(system)) return;
-        foreach (string warning in InheritedSettings.Warnings(config, settings.Role)) Warn(system, warning);
+        // With WithHhsCluster, Hhs inherits none of the app's settings.
+        if (system.Settings.Setup.Get<HostsClusterNodeSetup>().HasValue) return;
+        var log = Logging.GetLogger(system, typeof(SystemCheck));
+        foreach (string warning in InheritedSettings.Warnings(config, settings.Role)) log.Warning("{0}", warning);
     }
 
     /// <summary>Returns a warning if anybody beyond the loopback interface can connect to the port of an app's own cluster. Otherwise returns null.</summary>
@@ -48,12 +49,6 @@ internal static class SystemCheck
     {
         var config = system.Settings.Config;
         if (ClusterTlsSettings.FromConfig(config) is null) return;
-        // Our transport does not read Akka's switch, so the port is protected all the same.
-        if (config.GetBoolean($"{Tcp}.enable-ssl", false) && HasTlsTransport(config))
-        {
-            RefuseOrWarn(system, $"{Tcp}.enable-ssl has no effect, because {ClusterTlsSettings.Section} configures TLS between nodes");
-            config = ConfigurationFactory.ParseString($"{Tcp}.enable-ssl = off").WithFallback(config);
-        }
         ClusterConfiguration.RefuseOtherTls(config);
         if (Akka.Cluster.Cluster.Get(system).SelfAddress.Protocol != $"akka.{TlsTransport.Scheme}")
             throw new ConfigurationException($"{ClusterTlsSettings.Section} is set, and the actor system listens without TLS: {Advice}");
@@ -64,8 +59,7 @@ internal static class SystemCheck
         long needed = (long)peerFrameBytesMax + BatchBytesMax;
         long size = system.Settings.Config.GetByteSize($"{Tcp}.maximum-frame-size", null) ?? 0;
         if (size >= needed) return;
-        RefuseOrWarn(
-            system,
+        throw new ConfigurationException(
             $"{Tcp}.maximum-frame-size is {size} bytes, and Hhs needs {needed} to pass on a peer's largest message (hhs.transport.frame-bytes-max). "
             + "Akka drops a larger message, and its object then cannot finish its sync. Set it to 64 MiB on each member that runs Hhs");
     }
@@ -73,26 +67,14 @@ internal static class SystemCheck
     private static void CheckAddresses(ActorSystem system)
     {
         if (system.Settings.Config.GetString($"{Tcp}.hostname", "").Length == 0)
-            RefuseOrWarn(system, $"hhs.cluster.listen was set too late to take effect: {Advice}, after you have added that setting");
+            throw new ConfigurationException($"hhs.cluster.listen was set too late to take effect: {Advice}, after you have added that setting");
         var cluster = Akka.Cluster.Cluster.Get(system);
         Address[] seeds = [.. cluster.Settings.SeedNodes, .. LeaseConfiguration.SeedsOf(cluster)];
         if (Array.Find(seeds, seed => seed.System != system.Name) is not { } other) return;
-        string problem = $"hhs.cluster.seeds is configured for an actor system named '{other.System}', but this one is named '{system.Name}': "
-            + $"pass system: \"{system.Name}\" to WithHhsCluster or ClusterNode.Configure";
-        // Without any usable seed, the node would report its start and never join.
-        if (seeds.All(seed => seed.System != system.Name)) throw new ConfigurationException(problem);
-        RefuseOrWarn(system, problem);
+        throw new ConfigurationException(
+            $"hhs.cluster.seeds is configured for an actor system named '{other.System}', but this one is named '{system.Name}': "
+            + $"pass system: \"{system.Name}\" to WithHhsCluster or ClusterNode.Configure");
     }
-
-    private static void RefuseOrWarn(ActorSystem system, string problem)
-    {
-        if (IsStrict(system)) throw new ConfigurationException(problem);
-        Warn(system, problem);
-    }
-
-    private static void Warn(ActorSystem system, string problem) => Logging.GetLogger(system, typeof(SystemCheck)).Warning("{0}", problem);
-
-    private static bool IsStrict(ActorSystem system) => system.Settings.Setup.Get<HostsClusterNodeSetup>().HasValue;
 
     private static bool HasTlsTransport(Config config) => Type.GetType(config.GetString($"{Tcp}.transport-class", "")) == typeof(TlsTransport);
 
