@@ -78,9 +78,10 @@ public sealed partial class DocumentTests
         Assert.Equal(Enumerable.Range(0, 256).Where(first => IsKnown([(byte)first, 1, .. new byte[257]])), Taken("frames"));
         Assert.Equal(Enumerable.Range(0, 256).Where(second => IsKnown([2, (byte)second, .. new byte[17]])), Taken("control frames"));
         // A node says again what it knows of what another one has said.
-        byte[] known = MuxCodec.Write(MuxCodec.Read((byte[])[2, 0x10, .. new byte[16], 0xff, 0xff]));
-        Assert.Equal(BitsOf(known[^2]), Taken("the hello's byte of bits"));
-        Assert.Equal(BitsOf(known[^1]), Taken("the hello's further byte"));
+        byte[] known = MuxCodec.Write(MuxCodec.Read((byte[])[2, 0x10, .. new byte[16], 0xff, 0xff, 0xff]));
+        Assert.Equal(BitsOf(known[^3]), Taken("the hello's byte of bits"));
+        Assert.Equal(BitsOf(known[^2]), Taken("the hello's rank"));
+        Assert.Equal([MuxCodec.Write(new MuxFrame.Hello(default))[^1]], Taken("the hello's version"));
 
         static IEnumerable<int> BitsOf(byte bits) => Enumerable.Range(0, 8).Select(bit => 1 << bit).Where(bit => (bits & bit) != 0);
 

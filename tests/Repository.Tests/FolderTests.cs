@@ -64,7 +64,7 @@ public sealed partial class FolderTests
         /// <summary>The project and feature, if the page must list this use in its table; otherwise null.</summary>
         public string? Feature => (File.Folder.Split('/'), Folder.Split('/')) switch
         {
-            ([_, "Features" or "Compatibility" or "Migrations", ..], _) => null,
+            ([_, "Features" or "Migrations", ..], _) => null,
             ([var own, ..], [var project, "Features", var feature, ..]) when own == project => $"{project}/{feature}",
             (["Model", "Types"], ["Model", "History" or "Permissions" or "States"]) => Folder,
             _ => null,
