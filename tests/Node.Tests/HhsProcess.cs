@@ -34,9 +34,6 @@ internal sealed class HhsProcess : IAsyncDisposable
     public static HhsProcess StartWith((string Name, string Value)? variable, params string[] arguments) =>
         Launch(Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "hhs.exe" : "hhs"), variable, arguments);
 
-    /// <summary>Starts another build, such as a released one.</summary>
-    public static HhsProcess StartOther(string executable, params string[] arguments) => Launch(executable, null, arguments);
-
     /// <summary>Starts a program of the tests' folder, whose managed heap may not exceed a limit.</summary>
     public static HhsProcess StartWithHeapLimit(string program, long bytes, params string[] arguments)
     {
