@@ -6,7 +6,7 @@ namespace Hhs.Actors.Objects;
 /// <remarks>
 /// <para>
 /// The sync counts the held entries as being validated, and goes on to fetch their successors. If those do not come, it gets the entries back.
-/// Any other successor releases an incomplete transaction, because a peer of an earlier release can write after any part.
+/// Any other successor releases an incomplete transaction, because stored logs can have a write after any part.
 /// </para>
 /// <para>Threading: not thread-safe. Source: docs/protocol/row-transactions.md#parts.</para>
 /// </remarks>
