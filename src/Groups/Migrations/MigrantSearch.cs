@@ -1,5 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups;

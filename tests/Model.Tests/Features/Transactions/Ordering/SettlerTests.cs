@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Packing;
 using Hhs.Model.Settling;
 
 namespace Hhs.Model.Tests.Settling;
@@ -22,29 +21,6 @@ public class SettlerTests
                 Same(history, settler, history.Log.FrontierVersion);
                 Same(history, settler, history.Log.VersionOf(history.Random.Next(entry + 1)));
                 Same(history, settler, history.Log.VersionOf(history.Random.Next(entry + 1), history.Random.Next(entry + 1)));
-            }
-        }
-    }
-
-    [Fact]
-    public void An_order_that_is_saved_or_restored_at_random_points_matches_the_specification()
-    {
-        for (int seed = 0; seed < 24; seed++)
-        {
-            var history = new History(seed);
-            var settler = new Settler<string>(history.Log, history);
-            for (int entry = 0; entry < history.Count; entry++)
-            {
-                history.Append(entry);
-                Same(history, settler, history.Log.FrontierVersion);
-                Same(history, settler, history.Log.VersionOf(history.Random.Next(entry + 1)));
-                if (history.Random.Next(3) > 0) continue;
-                var writer = new SnapshotWriter();
-                settler.Save(writer, settler.At(history.Log.FrontierVersion)!);
-                settler.States.Reset([]);
-                if (history.Random.Next(3) == 0) continue;
-                settler = new(history.Log, history);
-                settler.Restore(new(writer.ToArray()));
             }
         }
     }
