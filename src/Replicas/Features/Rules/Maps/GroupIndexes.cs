@@ -2,7 +2,7 @@ using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The indexes of all maps of a group. Only the code that owns the space uses them. Source: docs/internals/snapshots.md#indexes.</summary>
+/// <summary>The indexes of all maps of a group. Only the code that owns the space uses them.</summary>
 internal sealed class GroupIndexes(GroupSpace space) : IMapIndexSource
 {
     private readonly Dictionary<string, GroupIndexCache> _caches = new(StringComparer.Ordinal);
