@@ -1,5 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;
 
