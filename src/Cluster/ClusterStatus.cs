@@ -23,9 +23,6 @@ internal sealed record ClusterMember(Address Address, long Uid, MemberStatus Sta
 /// <param name="Oldest">The node that runs the cluster singletons, or null if no node is up.</param>
 internal sealed record ClusterStatus(Address Self, IReadOnlyList<ClusterMember> Members, Address? Leader, Address? Oldest)
 {
-    /// <summary>The membership state of the reporting node. <see cref="MemberStatus.Removed"/> if that node is not a member.</summary>
-    public MemberStatus SelfStatus => Members.FirstOrDefault(m => m.Address.Equals(Self))?.Status ?? MemberStatus.Removed;
-
     /// <summary>Queries the state of an actor system's cluster.</summary>
     /// <remarks>Completes within a few seconds. Members that do not respond in time are listed without shard and object counts.</remarks>
     public static async Task<ClusterStatus> OfAsync(ActorSystem system)

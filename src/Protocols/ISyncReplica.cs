@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Diagnostics.CodeAnalysis;
-
 namespace Hhs.Protocols.Sync;
 
 /// <summary>Read-only view of an object's local replica, as the sync protocol needs it.</summary>
@@ -27,9 +25,6 @@ internal interface ISyncReplica
 
     /// <summary>Returns the header of the entry at the index, which must be less than <see cref="Count"/>.</summary>
     Header HeaderAt(int index);
-
-    /// <summary>Gets the header of an entry. Returns false if the replica does not contain the entry.</summary>
-    bool TryGetHeader(ContentHash entry, [NotNullWhen(true)] out Header? header);
 
     /// <summary>Reads the payload of an entry as UTF-8 JSON, possibly from disk. Returns false if the payload is unavailable.</summary>
     bool TryReadPayload(ContentHash entry, out ReadOnlyMemory<byte> json);

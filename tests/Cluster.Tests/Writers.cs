@@ -16,8 +16,6 @@ internal sealed class Writers
 
     public int Count(ContentHash id) => _acknowledged.TryGetValue(id, out var done) ? done.Count : 0;
 
-    public int CountOfAll => _acknowledged.Values.Sum(done => done.Count);
-
     /// <summary>Writes that were refused, or not answered in time: whether they count is not known.</summary>
     public int Failed { get; private set; }
 

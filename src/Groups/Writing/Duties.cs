@@ -14,9 +14,6 @@ internal sealed class Duties(
     private (ContentHash Head, TimeSpan At) _late;
     private ContentHash _linksCheckedAt, _exposureCheckedAt;
 
-    /// <summary>True if work is scheduled for a later moment.</summary>
-    public bool IsWaiting => own.IsIn && !_doneFor.IsLate;
-
     /// <summary>Does the work that is due. The caller has checked that the device may encrypt.</summary>
     /// <param name="hasWrites">True if the outbox needs a key.</param>
     /// <param name="isLevel">True if the device has all that the sealer has.</param>

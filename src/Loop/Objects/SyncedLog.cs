@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Protocols.Sync;
@@ -33,8 +32,6 @@ internal sealed class SyncedLog(ISyncReplica stored) : ISyncReplica
     public bool TryIndex(ContentHash entry, out int index) => Entries.TryIndex(entry, out index);
 
     public Header HeaderAt(int index) => Entries.HeaderAt(index);
-
-    public bool TryGetHeader(ContentHash entry, [NotNullWhen(true)] out Header? header) => Entries.TryGetHeader(entry, out header);
 
     public bool TryReadPayload(ContentHash entry, out ReadOnlyMemory<byte> json)
     {

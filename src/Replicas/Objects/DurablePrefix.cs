@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Diagnostics.CodeAnalysis;
 using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Groups;
 using Hhs.Protocols.Sync;
@@ -86,13 +85,6 @@ internal sealed class DurablePrefix(Replica replica, PayloadStore payloads) : IS
 
     /// <inheritdoc/>
     public Header HeaderAt(int index) => _log.HeaderOf(index);
-
-    /// <inheritdoc/>
-    public bool TryGetHeader(ContentHash entry, [NotNullWhen(true)] out Header? header)
-    {
-        header = TryIndex(entry, out int index) ? _log.HeaderOf(index) : null;
-        return header is not null;
-    }
 
     /// <inheritdoc/>
     public bool TryReadPayload(ContentHash entry, out ReadOnlyMemory<byte> json)

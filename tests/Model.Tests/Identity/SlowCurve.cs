@@ -29,8 +29,6 @@ internal static class SlowCurve
         return new(Mod(a * cross * (aa - e)), Mod(a * (yy + xx) * (aa + e)), Mod((aa - e) * (aa + e)));
     }
 
-    public static Point Negate(Point p) => new(Mod(-p.X), p.Y, p.Z);
-
     public static Point Multiply(BigInteger k, Point p)
     {
         var sum = Zero;

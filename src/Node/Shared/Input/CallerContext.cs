@@ -22,14 +22,11 @@ internal static class CallerContext
     /// </summary>
     public static PreparedArguments Add(string[] arguments, SpooledInput? input = null)
     {
-        List<string> options = [FolderArgument(Environment.CurrentDirectory)];
+        List<string> options = [$"{Folder.Name}={Environment.CurrentDirectory}"];
         if (input is not null) options.Add($"{Input.Name}={input.Path}");
         if (!Console.IsErrorRedirected) options.Add(Terminal.Name);
         return new(PreparedCommand.WithOptions(arguments, [.. options]), input);
     }
-
-    /// <summary>Returns the argument that sets the caller's working folder.</summary>
-    public static string FolderArgument(string folder) => $"{Folder.Name}={folder}";
 
     /// <summary>Prepares the arguments of a command that needs the caller's folder and terminal, but no standard input.</summary>
     public static Task<PreparedArguments> Prepare(ParseResult parsed, string[] arguments, CancellationToken cancel) => Task.FromResult(Add(arguments));
