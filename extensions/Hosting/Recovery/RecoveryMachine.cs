@@ -20,7 +20,7 @@ internal enum RecoveryPhase
 }
 
 /// <summary>The events that can change the phase.</summary>
-internal abstract record RecoveryInput
+internal closed record RecoveryInput
 {
     /// <summary>The operator, or the mark of <c>hhs backup</c> and <c>hhs restore</c>, says that the store was restored.</summary>
     public sealed record Declared(string Cause) : RecoveryInput;

@@ -7,10 +7,8 @@ using Hhs.Model.Types.Attachments;
 namespace Hhs.Peer.Store;
 
 /// <summary>A change of the store, which is the body of one record in the file.</summary>
-internal abstract record StoredChange
+internal closed record StoredChange
 {
-    private StoredChange() { }   // The constructor is private, so the nested records are the only kinds.
-
     /// <summary>The entries of one commit.</summary>
     public sealed record Entries(IReadOnlyList<ObjectBatch> Batches) : StoredChange
     {

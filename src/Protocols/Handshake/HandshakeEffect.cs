@@ -3,10 +3,8 @@ using Hhs.Protocols.Channel;
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>An action that a handshake asks its caller to perform. The caller performs the effects in the given order.</summary>
-internal abstract record HandshakeEffect
+internal closed record HandshakeEffect
 {
-    private HandshakeEffect() { }   // The private constructor limits the effects to the nested types.
-
     /// <summary>Start a timer, and pass <see cref="HandshakeInput.DeadlinePassed"/> to the handshake when the timer fires.</summary>
     public sealed record ArmDeadline(TimeSpan After) : HandshakeEffect;
 

@@ -1,10 +1,8 @@
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>An event that drives a handshake: a received message or a timeout.</summary>
-internal abstract record HandshakeInput
+internal closed record HandshakeInput
 {
-    private HandshakeInput() { }   // The private constructor limits the inputs to the nested types.
-
     /// <summary>The timer that <see cref="HandshakeEffect.ArmDeadline"/> started has fired.</summary>
     public sealed record DeadlinePassed : HandshakeInput;
 

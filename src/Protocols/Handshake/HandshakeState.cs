@@ -1,10 +1,8 @@
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>The state of a handshake. The caller stores it between steps and passes it back to the <see cref="IHandshake"/> that created it.</summary>
-internal abstract record HandshakeState
+internal closed record HandshakeState
 {
-    private HandshakeState() { }   // The private constructor limits the states to the nested types.
-
     /// <summary>The responder waits for message 1.</summary>
     public sealed record AwaitingMsg1 : HandshakeState;
 

@@ -1,10 +1,8 @@
 namespace Hhs.Protocols.Mux;
 
 /// <summary>The state of a topic negotiation. <see cref="ITopicNegotiation"/> returns each state, and the caller stores it.</summary>
-internal abstract record NegotiationState
+internal closed record NegotiationState
 {
-    private NegotiationState() { }   // The private constructor limits the states to the nested types.
-
     /// <summary>The initiator has requested a topic, and waits for the response.</summary>
     public sealed record AwaitingAnswer : NegotiationState;
 
@@ -22,10 +20,8 @@ internal abstract record NegotiationState
 }
 
 /// <summary>An event for a topic negotiation to process.</summary>
-internal abstract record NegotiationInput
+internal closed record NegotiationInput
 {
-    private NegotiationInput() { }   // The private constructor limits the inputs to the nested types.
-
     /// <summary>The deadline that was set by <see cref="NegotiationEffect.ArmDeadline"/> has passed.</summary>
     public sealed record DeadlinePassed : NegotiationInput;
 
@@ -37,10 +33,8 @@ internal abstract record NegotiationInput
 }
 
 /// <summary>An action that a negotiation asks its caller to carry out. The caller must keep the order of the effects.</summary>
-internal abstract record NegotiationEffect
+internal closed record NegotiationEffect
 {
-    private NegotiationEffect() { }   // The private constructor limits the effects to the nested types.
-
     /// <summary>Sets a timer. When it fires, the caller passes in <see cref="NegotiationInput.DeadlinePassed"/>.</summary>
     public sealed record ArmDeadline(TimeSpan After) : NegotiationEffect;
 

@@ -8,10 +8,8 @@ namespace Hhs.Protocols.Mux;
 /// Honest peers use object ids as topics, but the codec accepts any text. Hello, ping and pong are sent only between Hhs.Actors nodes, because the
 /// TypeScript version would drop them as unknown control frames. Source: docs/protocol/topics.md.
 /// </remarks>
-internal abstract record MuxFrame
+internal closed record MuxFrame
 {
-    private MuxFrame() { }   // The private constructor limits the frames to the nested types.
-
     /// <summary>Accepts the peer's request to sync a topic (an object's id).</summary>
     public sealed record Accept(string Topic) : MuxFrame;
 

@@ -13,10 +13,8 @@ internal sealed record PooledConnection(PeerId Peer, KeyId KeyId, NodeInstance? 
 }
 
 /// <summary>The decision of a <see cref="ConnectionPool"/> about a new connection.</summary>
-internal abstract record PoolVerdict
+internal closed record PoolVerdict
 {
-    private PoolVerdict() { }   // The private constructor limits the verdicts to the nested types.
-
     /// <summary>The new connection is accepted. If <paramref name="Replaces"/> is set, close that connection and request its topics on the new one.</summary>
     public sealed record Kept(PeerId? Replaces) : PoolVerdict;
 

@@ -1,10 +1,8 @@
 namespace Hhs.Protocols.Pool;
 
 /// <summary>An action that a <see cref="Dialler"/> asks its driver to perform.</summary>
-internal abstract record DialEffect
+internal closed record DialEffect
 {
-    private DialEffect() { }   // The private constructor limits the effects to the nested types.
-
     /// <summary>The session is accepted. Let it continue.</summary>
     public sealed record Admit(PeerId Session) : DialEffect;
 

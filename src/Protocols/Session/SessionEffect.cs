@@ -6,10 +6,8 @@ using Hhs.Protocols.Relay;
 namespace Hhs.Protocols.Session;
 
 /// <summary>An action that a session asks its caller to carry out.</summary>
-internal abstract record SessionEffect
+internal closed record SessionEffect
 {
-    private SessionEffect() { }   // The private constructor limits the effects to the nested types.
-
     /// <summary>Asks whether to keep the connection. If so, call <see cref="PeerSession.OnAdmitted"/>. Pass in no frames until then.</summary>
     /// <param name="Instance">The id of the peer's node instance, or null for a TypeScript peer, which sends none.</param>
     public sealed record Admit(NodeInstance? Instance) : SessionEffect;

@@ -5,10 +5,8 @@ using Hhs.Protocols.Parts;
 namespace Hhs.Protocols.Sync;
 
 /// <summary>An action that a sync state machine asks its caller to carry out. The caller must keep the order of the effects.</summary>
-internal abstract record SyncEffect
+internal closed record SyncEffect
 {
-    private SyncEffect() { }   // The private constructor prevents subclasses elsewhere, so that a caller can handle every kind of effect.
-
     /// <summary>Sets a timer, replacing an equal timer that is running. When it fires, the caller passes in <see cref="SyncInput.TimerFired"/>.</summary>
     public sealed record ArmTimer(SyncTimer Timer, TimeSpan After) : SyncEffect;
 

@@ -4,7 +4,7 @@ namespace Hhs.Protocols.Sync;
 
 /// <summary>An event for a sync state machine to process.</summary>
 /// <param name="Now">The time since any fixed start. It must never decrease from one input to the next.</param>
-internal abstract record SyncInput(TimeSpan Now)
+internal closed record SyncInput(TimeSpan Now)
 {
     /// <summary>The local replica now contains these entries, from local writes, from peers or from any other source.</summary>
     public sealed record EntriesAdmitted(IReadOnlyList<ContentHash> Entries, TimeSpan Now) : SyncInput(Now);

@@ -7,10 +7,8 @@ namespace Hhs.Protocols.Wire;
 /// The parameters correspond to the JSON fields, in the order in which the TypeScript version writes them.
 /// Source: docs/protocol/sync-messages.md#the-messages.
 /// </remarks>
-internal abstract record SyncMessage
+internal closed record SyncMessage
 {
-    private SyncMessage() { }   // The private constructor limits the messages to the nested types.
-
     /// <summary>Cancels a request. Response messages that are already in flight still arrive.</summary>
     public sealed record CancelRequest(string RequestId) : SyncMessage;
 

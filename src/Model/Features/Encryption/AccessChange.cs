@@ -2,10 +2,8 @@ namespace Hhs.Model.Types.Sealed;
 
 /// <summary>A change to the members, devices, invitation links or rights of an end-to-end encrypted object.</summary>
 /// <remarks>Source: docs/protocol/private.md#payloads.</remarks>
-internal abstract record AccessChange
+internal closed record AccessChange
 {
-    private AccessChange() { }   // The constructor is private, so the nested records are the only cases.
-
     /// <summary>Adds a member's device, which is described by its signed certificate (its card).</summary>
     public sealed record AddDevice(Card Card) : AccessChange;
 
@@ -83,7 +81,6 @@ internal abstract record AccessChange
         Strikes(var strike) => Literal.Map.Of(("strike", strike.Map)),
         Takes(var person, var right) => Literal.Map.Of(("person", person), ("takes", NameOf(right))),
         UndoEntry(var entry) => Literal.Map.Of(("undo", entry.ToString())),
-        _ => throw new System.Diagnostics.UnreachableException(GetType().Name),
     };
 
     /// <summary>

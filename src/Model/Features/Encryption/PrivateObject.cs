@@ -219,7 +219,6 @@ internal sealed class PrivateObject : ReplicatedObject
         AccessChange.Takes(var person, var right) => Enumerable.Range((int)right, Right.Manage - right + 1)
             .SelectMany(each => new Tag[] { new(PrivateTags.RightOf((Right)each), person), new(PrivateTags.TakenOf((Right)each), person) }),
         AccessChange.UndoEntry(var undone) => [new(PrivateTags.Undone, undone.ToString())],
-        _ => throw new System.Diagnostics.UnreachableException(change.GetType().Name),
     };
 
     private static IEnumerable<Tag> RightsUpTo(Right right, string person) =>

@@ -5,10 +5,8 @@ using Hhs.Model.Packing;
 namespace Hhs.Model.States;
 
 /// <summary>A range of items in a snapshot collection.</summary>
-internal abstract record StateRange
+internal closed record StateRange
 {
-    private StateRange() { }   // The private constructor ensures that the three cases below are the only ones.
-
     /// <summary>The items whose keys are between two inclusive bounds.</summary>
     public sealed record Keys(ReadOnlyMemory<byte> From, ReadOnlyMemory<byte> UpTo) : StateRange;
 

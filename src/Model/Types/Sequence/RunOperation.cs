@@ -4,10 +4,8 @@ namespace Hhs.Model.Types.Sequence;
 
 /// <summary>A parsed operation on a list or text. It names elements by their ids, which have not yet been looked up in the list.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
-internal abstract record RunOperation
+internal closed record RunOperation
 {
-    private RunOperation() { }   // The private constructor ensures that the three cases below are the only ones.
-
     /// <summary>Inserts a run of consecutive elements.</summary>
     public sealed record Insert(TreeAnchor Anchor) : RunOperation;
 

@@ -6,10 +6,8 @@ namespace Hhs.Protocols.Parts;
 
 /// <summary>A partial sync message between a node with a partial copy of an object and a node with a full copy.</summary>
 /// <remarks>These messages are sent only to peers whose hello message announces support for them. Source: docs/protocol/part-messages.md.</remarks>
-internal abstract record PartMessage
+internal closed record PartMessage
 {
-    private PartMessage() { }   // The private constructor limits the messages to the nested types.
-
     /// <summary>The response to a range request: the items and their proofs, in the format of <see cref="StateAnswer"/>.</summary>
     public sealed record Answer(int Number, ReadOnlyMemory<byte> Proofs) : PartMessage;
 

@@ -4,10 +4,8 @@ namespace Hhs.Protocols.Presence;
 /// An action that a <see cref="PresenceMachine"/> asks its caller to perform.
 /// A <c>Link</c> parameter identifies a connection, and can be any value that the caller chooses.
 /// </summary>
-internal abstract record PresenceEffect
+internal closed record PresenceEffect
 {
-    private PresenceEffect() { }   // The private constructor limits the effects to the nested types.
-
     /// <summary>Call <see cref="PresenceMachine.TimerFired"/> after the given time. This replaces any earlier timer.</summary>
     public sealed record ArmTimer(TimeSpan After) : PresenceEffect;
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Model.Types.Sealed;
 
@@ -49,7 +48,6 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
             PresenceRequest.Publish(var id, var speaker, var value, var keys) => SetValue(Rekey(Open(id), keys), speaker, value),
             PresenceRequest.Unwatch(var id, var watcher) => Unwatch(id, watcher),
             PresenceRequest.Watch(var id, var watcher, var keys) => Watch(Rekey(Open(id), keys), watcher),
-            _ => throw new UnreachableException(request.GetType().Name),
         });
     }
 

@@ -3,10 +3,8 @@ using Hhs.Model.Types.Sealed;
 namespace Hhs.Protocols.Presence;
 
 /// <summary>A request from a local web page or object handle to the node's <see cref="PresenceMachine"/>.</summary>
-internal abstract record PresenceRequest
+internal closed record PresenceRequest
 {
-    private PresenceRequest() { }   // The private constructor limits the requests to the nested types.
-
     /// <summary>Ends the presence of a local web page or object handle in an object.</summary>
     public sealed record Leave(ContentHash Object, PresenceSession Speaker) : PresenceRequest;
 

@@ -6,10 +6,8 @@ using Hhs.Protocols.Doors;
 namespace Hhs.Actors.BlindRelay;
 
 /// <summary>Result of a peer's attempt to reach a node through a blind relay.</summary>
-internal abstract record CallOutcome
+internal closed record CallOutcome
 {
-    private CallOutcome() { }   // The private constructor limits the subtypes to the records below.
-
     /// <summary>
     /// The called node has accepted the call by opening this WebSocket to the relay. Completing <paramref name="Done"/> closes that WebSocket.
     /// </summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 
@@ -92,7 +91,6 @@ internal static class StateAnswer
         StateRange.Keys(var from, var upTo) => (tree.LeafOf(from), tree.LeafOf(upTo)),
         StateRange.Last(var count) => (tree.LeafAt(Math.Max(0, tree.Size - count)), tree.Leaves.Length - 1),
         StateRange.Places(var skip, var take) => (tree.LeafAt(skip), tree.LeafAt((int)Math.Min((long)skip + Math.Max(take, 1) - 1, int.MaxValue - 1))),
-        _ => throw new UnreachableException(range.ToString()),
     };
 
     // Returns true if the item was requested. The first and last leaves can also contain items outside the range.
@@ -101,7 +99,6 @@ internal static class StateAnswer
         StateRange.Keys(var from, var upTo) => StateTree.Compare(item.Key, from) >= 0 && StateTree.Compare(item.Key, upTo) <= 0,
         StateRange.Last(var count) => end > size - count,
         StateRange.Places(var skip, var take) => end > skip && end - item.Size < (long)skip + take,
-        _ => throw new UnreachableException(range.ToString()),
     };
 
     private static bool Fail(string detail, out Reject why) => Reject.Refuse(RejectCode.Malformed, detail, out why);

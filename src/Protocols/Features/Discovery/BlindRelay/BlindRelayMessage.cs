@@ -10,10 +10,8 @@ namespace Hhs.Protocols.Doors;
 /// The first byte is the message kind, and the content follows. Messages of an unknown kind are ignored.
 /// Source: docs/protocol/relayed-connections.md.
 /// </remarks>
-internal abstract record BlindRelayMessage
+internal closed record BlindRelayMessage
 {
-    private BlindRelayMessage() { }   // The private constructor limits the messages to the nested types.
-
     /// <summary>
     /// The relay tells the node that another peer wants to connect.
     /// The node accepts by dialling the relay at <see cref="RelayedAddress.AnswerPath"/> with the ticket, a one-time token.

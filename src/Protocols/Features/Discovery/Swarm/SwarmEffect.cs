@@ -1,10 +1,8 @@
 namespace Hhs.Protocols.Swarm;
 
 /// <summary>An action that a <c>TopicSwarm</c>, the state machine that finds peers for one object, asks its owner to perform.</summary>
-internal abstract record SwarmEffect
+internal closed record SwarmEffect
 {
-    private SwarmEffect() { }   // The private constructor limits the effects to the nested types.
-
     /// <summary>Pass <see cref="SwarmInput.TimerFired"/> to the swarm after the given time. This replaces any earlier timer.</summary>
     public sealed record ArmTimer(TimeSpan After) : SwarmEffect;
 

@@ -2,7 +2,7 @@ namespace Hhs.Protocols.Swarm;
 
 /// <summary>An input to a <c>TopicSwarm</c>, the state machine that finds peers for one object (its topic).</summary>
 /// <param name="Now">The current time, measured from any fixed start. It must never decrease.</param>
-internal abstract record SwarmInput(TimeSpan Now)
+internal closed record SwarmInput(TimeSpan Now)
 {
     /// <summary>The peer with this key id may be reachable again, so the back-off of all its addresses is reset.</summary>
     public sealed record Reachable(KeyId KeyId, TimeSpan Now) : SwarmInput(Now);

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Hhs.Protocols.Tracker;
 
 /// <summary>The client that sent a request to a tracker.</summary>
@@ -57,7 +55,6 @@ internal sealed class TrackerRegistry(TrackerSettings settings, IRandomSource ra
         TrackerRequest.Announce announce => Announce(asker, announce, now),
         TrackerRequest.Leave leave => Leave(asker, leave),
         TrackerRequest.Query query => Query(query, now),
-        _ => throw new UnreachableException(request.GetType().Name),
     };
 
     /// <summary>Removes the expired announcements and returns their number.</summary>

@@ -8,10 +8,8 @@ namespace Hhs.Protocols.Tracker;
 /// The parameters of the nested records have the names of the JSON fields, in the order that the TypeScript implementation writes them.
 /// Source: docs/protocol/trackers.md.
 /// </remarks>
-internal abstract record TrackerRequest
+internal closed record TrackerRequest
 {
-    private TrackerRequest() { }   // The private constructor limits the requests to the nested types.
-
     /// <summary>Announces that a peer can be reached for these topics.</summary>
     /// <param name="Entries">The topics and their times to live. If a topic occurs twice, the last entry applies.</param>
     /// <param name="Peer">The announcing peer. The tracker returns an error if this is not the key proved in the handshake.</param>

@@ -4,10 +4,8 @@ namespace Hhs.Protocols.Tracker;
 
 /// <summary>A tracker's response to a request. It is the last message that the tracker sends on a connection.</summary>
 /// <remarks>The encoding is the same as for <see cref="TrackerRequest"/>. Source: docs/protocol/trackers.md.</remarks>
-internal abstract record TrackerResponse
+internal closed record TrackerResponse
 {
-    private TrackerResponse() { }   // The private constructor limits the responses to the nested types.
-
     /// <summary>Acknowledges an announcement.</summary>
     /// <param name="Ttls">The granted time to live of each entry, in seconds and in the order of the request.</param>
     public sealed record AnnounceAck(IReadOnlyList<double> Ttls) : TrackerResponse;

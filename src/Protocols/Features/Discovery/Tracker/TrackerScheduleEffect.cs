@@ -3,10 +3,8 @@ using Hhs.Protocols.Swarm;
 namespace Hhs.Protocols.Tracker;
 
 /// <summary>An action that a <see cref="TrackerSchedule"/> asks its driver to perform.</summary>
-internal abstract record TrackerScheduleEffect
+internal closed record TrackerScheduleEffect
 {
-    private TrackerScheduleEffect() { }   // The private constructor limits the effects to the nested types.
-
     /// <summary>Pass <see cref="TrackerScheduleInput.TimerFired"/> to the schedule after the given time. This replaces any earlier timer.</summary>
     public sealed record ArmTimer(TimeSpan After) : TrackerScheduleEffect;
 

@@ -2,7 +2,7 @@ namespace Hhs.Protocols.Tracker;
 
 /// <summary>An event that drives a <see cref="TrackerSchedule"/>.</summary>
 /// <param name="Now">The current time, measured from any fixed start. It must never decrease.</param>
-internal abstract record TrackerScheduleInput(TimeSpan Now)
+internal closed record TrackerScheduleInput(TimeSpan Now)
 {
     /// <summary>Sets the addresses to announce. An empty list stops announcing and withdraws the existing announcements.</summary>
     public sealed record Addresses(IReadOnlyList<string> Announce, TimeSpan Now) : TrackerScheduleInput(Now);
