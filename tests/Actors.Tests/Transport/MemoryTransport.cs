@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Hhs.Actors.Telemetry;
+using Hhs.Actors.Transport;
+using Hhs.Model;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors.Tests;
 
-/// <summary>In-process transport, for tests and for apps that run several nodes. Addresses have the form <c>mem://name</c>.</summary>
+/// <summary>In-process transport. Addresses have the form <c>mem://name</c>.</summary>
 internal sealed class MemoryTransport(ConnectionLimits limits) : ITransport
 {
     private readonly ConcurrentDictionary<string, Listener> _listeners = new(StringComparer.Ordinal);
