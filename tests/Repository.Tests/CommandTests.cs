@@ -39,7 +39,7 @@ public sealed partial class CommandTests
         Arguments().Matches(Repository.Read("Dockerfile") + Repository.Read("docker-compose.yml"))
             .Select(m => m.Groups["words"].Value.Split(',').Select(word => word.Trim().Trim('"')).ToArray());
 
-    [GeneratedRegex(@"(?:new (?:Prepared)?Command|=> Make)\(""([a-z][a-z-]*)""")]
+    [GeneratedRegex(@"(?:new (?:Prepared)?Command|=> Make|Make\(\) => new)\(""([a-z][a-z-]*)""")]
     private static partial Regex Command();
 
     [GeneratedRegex(@"(?:new(?: Option<[^>]*>)?|Choice<\w+>|Options\.\w+)\(""(--[a-z-]+)""")]
