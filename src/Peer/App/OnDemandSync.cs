@@ -144,6 +144,7 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
     {
         try
         {
+            if (await IsRefusedGroupAsync(id, cancel).ConfigureAwait(false)) return;
             if (!await WaitForEntriesAsync().ConfigureAwait(false)) return;
             while (await peer.Attachments.LocalOnlyAsync(id, cancel).ConfigureAwait(false) is { Count: > 0 } files)
             {
@@ -180,6 +181,12 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
             return true;
         }
     }
+
+    // Peers send a group only to its members, so one whose invitation was refused never gets in sync.
+    private async Task<bool> IsRefusedGroupAsync(ContentHash id, CancellationToken cancel) =>
+        peer.Journal.TryGetSetting(StoreKeys.LinkRefused + id, out _)
+        && StoredGroups.IsGroup(peer.Journal, id)
+        && !await GroupWait.HasItemsAsync(new(peer, id), cancel).ConfigureAwait(false);
 
     // Waits until a stored object that the app does not use is in sync. Returns false for any other object.
     // The goal must be met twice in a row, because another peer may be about to join.

@@ -19,7 +19,7 @@ public sealed class FirstStepsTests : SharingUsers
 
     public static MatrixTheoryData<string, bool> Orders => new(
     [
-        "found restart join", "found restart phrase", "dead-link found", "found dead-link join", "phrase found join",
+        "found restart join", "found restart phrase", "dead-link restart found", "found dead-link join", "phrase found join",
     ], [false, true]);
 
     [Theory(Timeout = Hang.Test), MemberData(nameof(Orders))]
