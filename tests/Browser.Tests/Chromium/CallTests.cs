@@ -294,39 +294,39 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             const opened = await a.space('old bank', { governedBy: team.id, requires: { all: 'write' } }).finally(() => { console.warn = warn; });
             return [opened.id === made.id, warnings.map(warning => warning.includes("'governedBy' does not apply to a space"))];
             """, "[true,[true]]"),
-        ("Space, with rules", """
+        ("Group", """
             const check = { 'Not enough time.': 'after.minutes >= 0' }, fields = { minutes: 'int' };
             const rules = { amend: {}, maps: { Accounts: { fields, add: {}, edit: {}, check } } };
             const a = await hhs.open({ keep: false });   // other rows forget the shared peer's phrase, and list its private objects
-            const it = await a.space('time bank', { rules });
-            await it.transact({ do: [['Accounts', 'put', '__proto__', { minutes: 5 }]] });
+            const it = await a.group('time bank', { rules });
+            const { entry } = await it.transact({ do: [['Accounts', 'put', '__proto__', { minutes: 5 }]] });
             const spend = { do: [['Accounts', 'increment', '__proto__', { minutes: -6 }]] };
             const refused = await it.transact(spend).catch(e => [e.code, e.message, e.rule.key]);
-            await it.appointSealer(await a.words());
-            const final = Object.entries(await it.items('Accounts', { final: true }));
+            await it.whenFinal(entry);
+            const final = Object.entries((await it.readFinal()).Accounts);
             await it.setRules({ ...rules, amend: undefined });
-            const again = await a.space('time bank');
-            return [refused, (await it.check(spend)).reason, final, Object.keys(JSON.parse(await again.rules())), await it.author() === await a.personId(),
-              (await it.sealing()).isThisDevice, it.map('Accounts') === it.map('Accounts')];
+            const again = await a.group('time bank');
+            return [refused, await it.whyRefused(spend), final, Object.keys(JSON.parse(await again.rules())), it.me === await a.personId(),
+              (await it.status()).isSealer, it.map('Accounts') === it.map('Accounts')];
             """, """[["RuleFails","Not enough time.","__proto__"],"Not enough time.",[["__proto__",{"minutes":5}]],["maps"],true,true,true]"""),
-        ("Space, with comments in its rules", """
+        ("Group, with comments in its rules", """
             const h = await hhs.open({ keep: false });
             const text = '\ufeff{"$schema":"a",/* b */"amend":{},"maps":{},}', next = { $schema: 'a', maps: { A: { fields: {} } } };
             const firstWarning = new Promise(done => h.onWarning(warning => warning.includes('rules differ') && done(warning)));
-            await h.space('commented', { rules: text });
-            const it = await h.space('commented', { rules: text });
+            await h.group('commented', { rules: text });
+            const it = await h.group('commented', { rules: text });
             const before = [await it.rules(), await it.hasRules(text), await it.hasRules({ maps: {}, amend: {} }), await it.hasRules(next)];
             await it.setRules(next);
             const after = [await it.rules() === JSON.stringify({ maps: next.maps }, null, 2), await it.hasRules(next)];
             const mistake = await it.hasRules('// a\n{]').catch(failure => failure.message.includes('line 2, column 2'));
-            for (const rules of [next, text]) await h.space('other', { rules });
+            for (const rules of [next, text]) await h.group('other', { rules });
             const warning = await firstWarning;
             await h.close();
             return [before, after, mistake, warning.includes("'other'")];
             """, """[["{\"amend\":{},\"maps\":{}}",true,true,false],[true,true],true,true]"""),
-        ("Space, opened by its id", """
+        ("Group, opened by its id", """
             const h = await hhs.open({ keep: false }), { warn } = console;
-            const { id } = await h.create('space', { rules: { maps: {} } }), it = await h.open(id);
+            const { id } = await h.group('empty', { rules: { maps: {} } }), it = await h.open(id);
             const warning = await new Promise(done => {
               console.warn = text => text.includes('Bokings') && done(text);
               it.map('Bokings');
@@ -335,11 +335,11 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             await h.close();
             return warning.startsWith(`hhs: '${id}':`);
             """, "true"),
-        ("Space, warnings", """
+        ("Group, warnings", """
             const h = await hhs.open({ store: 'warned' });
             const warningOf = name => new Promise(done => h.onWarning(text => text.includes(name) && done(text.includes('rules differ'))));
             const openTwice = async name => {
-              for (const map of ['A', 'B']) await h.space(name, { rules: { maps: { [map]: { fields: {} } } } });
+              for (const map of ['A', 'B']) await h.group(name, { rules: { maps: { [map]: { fields: {} } } } });
             };
             await openTwice('early');
             const early = await warningOf('early'), late = warningOf('late one');
@@ -350,13 +350,13 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             """, "[true,true]"),
         ("GroupMap", """
             const a = await hhs.open({ keep: false });
-            const space = await a.space('notes with rules', { rules: { maps: { Notes: { fields: { text: 'string' }, add: {}, edit: {}, remove: {} } } } });
-            const it = space.map('Notes'), [one, two] = await Promise.all([it.add({ text: 'one' }), it.add({ text: 'two' })]);
+            const group = await a.group('notes with rules', { rules: { maps: { Notes: { fields: { text: 'string' }, add: {}, edit: {}, remove: {} } } } });
+            const it = group.map('Notes'), [one, two] = await Promise.all([it.add({ text: 'one' }), it.add({ text: 'two' })]);
             await it.update(two, { text: 'second' });
             await it.delete(one);
             let shown;
             for await (shown of it.watch({ orderBy: 'text', take: 9 })) break;
-            await space.seal();
+            for await (const { unsealed } of group.watchStatus()) if (unsealed === 0) break;
             return [[...shown.values()], await it.isFinal(two), await it.save(two, {}).catch(e => e.code)];
             """, """[[{"text":"second"}],true,"InvalidOperation"]"""),
         ("Space, values", """

@@ -196,15 +196,14 @@ public sealed class GroupPageTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_upgrades_a_space_erases_an_item_takes_the_group_over_and_copies_it()
+    public async Task A_page_erases_an_item_takes_the_group_over_and_copies_it()
     {
         await using var relay = await StartRelayAsync();
         await RunAsync(await OpenAsync(await chromium.StartAsync(), relay), """
-            const space = await h.space('club', { rules }), me = await space.author();
-            await space.transact({ do: [['Seats', 'put', '1', { by: me }], ['Seats', 'put', '2', { by: me }]] });
+            const club = await h.group('club', { rules }), { me } = club;
+            await club.transact({ do: [['Seats', 'put', '1', { by: me }], ['Seats', 'put', '2', { by: me }]] });
             same(await h.upgrade('club', { seeler: relay }).catch(e => e.code), 'InvalidOperation');
-            const club = await h.upgrade('club');
-            same([club.me, (await h.group('club')).id, (await club.status()).isSealer], [me, club.id, false]);
+            same([(await h.upgrade('club')).id, (await club.status()).isSealer], [club.id, false]);
 
             await club.map('Seats').remove('1');
             same((await club.forget()).map(sentence => typeof sentence)[0], 'string');

@@ -50,12 +50,14 @@ public sealed class LongLivedGroupTests
         await StoreArchive.ExtractAsync(StoreArchive.TownOnNodes, "ann", ann.Path);
         await StoreArchive.ExtractAsync(StoreArchive.TownOnNodes, "bob", bob.Path);
         await ann.JsonAsync("sync", "--peer", address);
+        Assert.Matches("(?s)first.*taken.*unsent", await bob.SaysAsync(0, "show", "town"));
+        Assert.Contains("hhs group upgrade", await ann.SaysAsync(ExitCode.Refused, "tx", "town", "--do", "Posts delete taken"), StringComparison.Ordinal);
         Assert.Contains("upgrade", await ann.SaysAsync(ExitCode.Refused, "group", "forget", "town"), StringComparison.Ordinal);
         await bob.SaysAsync(ExitCode.Refused, "group", "upgrade", "town");
 
         var upgraded = (await ann.JsonAsync("group", "upgrade", "town", "--sealer", address))[0];
         Assert.Equal(upgraded.Text("id"), (await ann.JsonAsync("group", "upgrade", "town"))[0].Text("id"));
-        Assert.Contains("1 write is rolled back", await bob.SaysAsync(ExitCode.Refused, "sync", "--peer", address), StringComparison.Ordinal);
+        Assert.Contains("1 write is rolled back", await bob.SaysAsync(ExitCode.Failed, "sync", "--peer", address), StringComparison.Ordinal);
         var status = (await bob.JsonAsync("group", "status", "town"))[0];
         Assert.Equal((upgraded.Text("id"), "write", 0), (status.Text("id"), status.Text("right"), status.GetProperty("unsealed").GetInt32()));
 

@@ -41,7 +41,7 @@ public sealed class KeyChangeTests : KeyedApps
     [InlineData("07391fb28", "SJOGZ7F/ejoJal0gdrfkFMtXz1VsWfxZ42UaKWrU4iw=", "J0164A9Ypj6N95x1mHwhQTJDwnbg2OM9xJak+Ga5qj4=")]
     public async Task The_encrypted_store_of_a_release_opens_whole_after_a_refused_a_cancelled_and_a_complete_change(string release, string bob, string ann)
     {
-        string town = $"{bob}; posts: hello plan unsent; final: hello plan; drill: {ann}; rolled back: 1; file: 90000; Write in your own name.";
+        string town = $"{bob}; posts: hello plan unsent; final: hello plan; drill: {ann}; rolled back: 1; file: 90000; amended: True";
         string released = Convert.ToHexString([.. Enumerable.Range(1, 32).Select(number => (byte)number)]);
         await ZipFile.ExtractToDirectoryAsync(Checkout.At($"tests/Peer.Tests/EncryptedStore/{release}-bob.zip"), Folder, Cancel);
         var (app, before) = (Run(), Snapshot());

@@ -32,7 +32,7 @@ internal sealed class TownCommands(HhsPeer peer)
             $"drill: {(await space.ReadFinalAsync(town => town.Loans))["drill"].By}",
             $"rolled back: {(await space.ReviewAsync()).Count}",
             $"file: {(await file.ReadToEndAsync()).Length}",
-            await space.WhyRefusedAsync((town, tx) => tx.Put(town.Posts, "forged", new("other", "text"))));
+            $"amended: {(await space.RulesAsync()).Contains("Write in your own name.", StringComparison.Ordinal)}");
     }
 
     private sealed record Post(string By, string Text, Attachment? File = null);

@@ -114,7 +114,7 @@ internal sealed class ToolCaller : GroupCaller
         Assert.Equal(ExitCode.Ok, (await Data.HhsAsync("join", invitation, "--name", "club", "--until-synced")).Code);
 
     // A sync that learns of a rollback has its own exit code.
-    public override async Task SyncAsync() => Assert.Contains((await Data.HhsAsync("sync", "club")).Code, (int[])[ExitCode.Ok, ExitCode.Refused]);
+    public override async Task SyncAsync() => Assert.Contains((await Data.HhsAsync("sync", "club")).Code, (int[])[ExitCode.Ok, ExitCode.Failed]);
 
     public override Task<string> PayAsync(int minutes) => WriteAsync($$"""Accounts increment shared {"minutes":{{-minutes}}}""");
 

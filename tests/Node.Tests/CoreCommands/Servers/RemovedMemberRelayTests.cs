@@ -101,30 +101,7 @@ public sealed class RemovedMemberRelayTests : IDisposable
         Task UploadAsync(ObjectHandle handle) => new SyncWait(SyncGoal.PeerHasOurs) { Keys = [address.KeyId] }.WaitAsync(handle);
     }
 
-    [Fact(Timeout = Hang.Test)]
-    public async Task Without_a_relay_a_demoted_writers_sync_gives_up_the_file_of_her_rolled_back_post()
-    {
-        await using var ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Introduce = false });
-        var album = await ann.Groups.OpenAsync<Album>("album", """{ "maps": { "Files": { "fields": { "file": "map" }, "add": {} } } }""");
-        await using (var joining = new HhsPeer { Folder = _eve.Path })
-        {
-            await joining.Groups.JoinAsync<Album>("album", await album.InviteAsync(MemberRight.Write));
-            await Eventually.Holds(async () => (await album.MembersAsync()).Count == 2, "Eve has joined");
-        }
-        await album.SetRightAsync((await album.MembersAsync()).Single(member => member.Right == MemberRight.Write).Person, MemberRight.Read);
-
-        await using var eve = new HhsPeer { Folder = _eve.Path, Warn = _warnings.Enqueue, Connect = ConnectAsync };
-        var files = (await eve.Groups.OpenAsync<Album>("album")).Map(group => group.Files);
-        await files.PutAsync("late", new(await eve.Attachments.AddAsync(new MemoryStream([1]), "late")));
-        _network.SetResult();
-        _ = eve.SyncAsync(Hang.Wait, TestContext.Current.CancellationToken);
-
-        await Eventually.Holds(() => _warnings.Any(warning => warning.Contains("may no longer write there", StringComparison.Ordinal)), "Eve is warned");
-    }
-
     private sealed record Filler(Attachment File);
-
-    private sealed record Album(MapMember<Filler> Files);
 
     private async Task<long> BytesOfAsync(HhsNode payer) => (await _relay.HhsAsync("relay", "list", "--json")).Json
         .Where(row => row.GetProperty("keyId").GetString() == $"{payer.KeyId}").Sum(row => row.GetProperty("bytes").GetInt64());

@@ -28,7 +28,7 @@ public sealed class FalseUpgradeTests : Towns
         await Eventually.Holds(() => Task.FromResult(UpgradeRecord.Of(stolen.Journal, space)!.IsDeleted), "the notice is gone");
         string invitation = await (await GroupAsync(stolen.Groups)).InviteAsync(MemberRight.Write, cancel: Cancel);
 
-        await RefusedAsync("is a space with rules", () => bob.Groups.JoinAsync<Town>("town", invitation, Cancel));
+        await RefusedAsync("joining would hide", () => bob.Groups.JoinAsync<Town>("town", invitation, Cancel));
         Assert.Equal(space, await bob.Objects.IdOfAsync("town", Cancel));
     }
 }

@@ -4,15 +4,14 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Tests;
 using Hhs.Groups;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 using Hhs.Peer.Tests.Attachments;
@@ -305,12 +304,13 @@ public sealed class MembersOnlyRelayTests : Towns
     }
 
     /// <summary>A write of an earlier release. An archive with enough of them would be too large.</summary>
-    private sealed record EarlierWrite(string Key, int Bytes) : IObjectCommand
+    private sealed record EarlierWrite(string Key, int Bytes) : IMemberCommand
     {
-        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
             why = default;
-            return SpacePayloads.Transact([], [("Posts", GroupPayloads.Put(Key, Literal.Map.Of(("text", new string('x', Bytes)))))], isReviewed: false);
+            var put = GroupPayloads.Put(Key, Literal.Map.Of(("text", new string('x', Bytes))));
+            return members.Entries(SpacePayloads.Transact([], [("Posts", put)], isReviewed: false), [], on);
         }
     }
 }
