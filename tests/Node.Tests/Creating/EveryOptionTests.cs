@@ -13,7 +13,7 @@ namespace Hhs.Node.Tests.Creating;
 public sealed class EveryOptionTests
 {
     [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
-    [InlineData("HhsNode", 150)]
+    [InlineData("HhsNode", 130)]
     [InlineData("HhsPeer", 15)]
     [InlineData("page", 300)]
     [InlineData("tool", 90)]
