@@ -150,12 +150,12 @@ public sealed class GroupCallsTests
         await PostsAsync(bob, "put", $"'key':'p','item':{{'by':{await bob.DoAsync("rules.author")},'text':'a'}}");
         await using var changes = bob.Listen("{'all':true}");
         Assert.True(await changes.MoveNextAsync());
-        Assert.Equal("{}", await bob.DoAsync("space.items", "{'member':'Posts','final':true}"));
+        Assert.DoesNotContain("'p':", await bob.DoAsync("group.readFinal"));
         Assert.Equal("false", await bob.DoAsync("rules.isFinal", "{'member':'Posts','key':'p'}"));
 
         await ann.MeetAsync(bob);
         Assert.True(await changes.MoveNextAsync());
-        Assert.Equal(await bob.DoAsync("space.items", "{'member':'Posts'}"), await bob.DoAsync("space.items", "{'member':'Posts','final':true}"));
+        Assert.Contains("'p':", await bob.DoAsync("group.readFinal"));
         Assert.Equal("true", await bob.DoAsync("rules.isFinal", "{'member':'Posts','key':'p'}"));
     }
 
