@@ -6,7 +6,8 @@ namespace Hhs.Tests;
 internal static class StoreArchive
 {
     /// <summary>
-    /// The space with rules "town" in the folders "ann" and "bob" of two nodes, which know no address. Ann owns it, and has the final posts "first" and "taken".
+    /// The space with rules "town" in the folders "ann" and "bob" of two nodes, which know no address.
+    /// Ann owns it, and has the final posts "first" and "taken".
     /// Bob has only "first", and has not sent his posts "taken" and "unsent".
     /// </summary>
     public const string TownOnNodes = "tests/Peer.Tests/Features/Groups/Released/town-nodes.zip";

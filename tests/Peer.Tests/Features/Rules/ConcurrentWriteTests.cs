@@ -152,7 +152,8 @@ public sealed class ConcurrentWriteTests : IAsyncLifetime
     {
         string bob = await IdAsync(_bob), key = GeneratedKey;
         await WriteAsync(_bob, $"'put','{key}',{{'text':'a'}}", $"'put','a',{{'by':'{bob}','text':'{bob}'}}");
-        var outcome = await (await _bob.TypedAsync<Shop>()).TransactAsync((s, tx) => tx.Set(s.Items.Record, $"{key}/count", 1).Set(s.Items.Record, "a/count", 1));
+        var shop = await _bob.TypedAsync<Shop>();
+        var outcome = await shop.TransactAsync((s, tx) => tx.Set(s.Items.Record, $"{key}/count", 1).Set(s.Items.Record, "a/count", 1));
         Assert.True(Assert.IsType<Literal.Map>(Assert.Single(outcome.Account.Require)).Has("anyOf"));
     }
 
