@@ -84,7 +84,7 @@ public sealed class HhsBuilder
         Add<IReplicatedLog<T>>(name, objects => new NodeLog<T>(name, objects, new(type), isPrivate: true),
             (log, cancel) => log.LogAsync(cancel), isPrivate: true);
 
-    /// <summary>Registers a space, which is a group of objects that transactions change together, injected as <see cref="IReplicatedSpace{T}"/>.</summary>
+    /// <summary>Registers a space, which is a set of objects that transactions change together, injected as <see cref="IReplicatedSpace{T}"/>.</summary>
     /// <remarks>
     /// For encrypted maps with rules, use <see cref="HhsNode.Groups"/>.
     /// The host does not start if the stored space has an object of another type under one of the declared names.
@@ -101,7 +101,7 @@ public sealed class HhsBuilder
         var shape = new SpaceShape<T>(types);
         return Register<IReplicatedSpace<T>>(name, Make, OpenAsync, isPrivate: false);
 
-        // Opens the injected space (a group of objects that share transactions).
+        // Opens the injected space.
         // Does nothing if a test has registered its own implementation of the interface.
         static Task OpenAsync(IReplicatedSpace<T> space, CancellationToken cancel) => (space as ReplicatedSpace<T>)?.OpenAsync(cancel) ?? Task.CompletedTask;
 
@@ -113,7 +113,7 @@ public sealed class HhsBuilder
         }
     }
 
-    // Families: groups of collections whose names share a prefix. Logged-in users open one as PREFIX/KEY. Source: docs/server/login.md.
+    // Families: sets of collections whose names share a prefix. Logged-in users open one as PREFIX/KEY. Source: docs/server/login.md.
 
     /// <summary>
     /// Registers a family of maps, which is any number of maps whose names share a prefix.

@@ -10,7 +10,7 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class SpaceBuilderExtensions
 {
     /// <summary>
-    /// Registers a family of spaces, injected as <see cref="IReplicatedSpaces{T}"/>. A space is a group of objects that transactions change together.
+    /// Registers a family of spaces, injected as <see cref="IReplicatedSpaces{T}"/>. A space is a set of objects that transactions change together.
     /// The server makes each user's transaction final, or rejects it as a whole. A following <c>Check</c> takes a <see cref="SpaceChange{T}"/>.
     /// </summary>
     /// <typeparam name="T">A class whose constructor takes the objects of each space. See <see cref="IReplicatedSpace{T}"/>.</typeparam>

@@ -119,7 +119,7 @@ public sealed class ObjectTables : IAsyncDisposable
 
     /// <summary>Writes to several tables in one SQL transaction, and waits until the objects have accepted or refused the edits.</summary>
     /// <remarks>
-    /// The edits are atomic only within one space (a group of objects that supports transactions).
+    /// The edits are atomic only within one space.
     /// Objects outside a space accept or refuse each row separately.
     /// </remarks>
     /// <param name="write">Runs the statements on a connection that is already in a transaction.</param>

@@ -124,7 +124,7 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
     }
 
     /// <summary>
-    /// Adds tables to a database, and returns their names. A space (a group of objects) gets one table for each of its objects.
+    /// Adds tables to a database, and returns their names. A space gets one table for each of its objects.
     /// If the request is refused, the tables that it has created are dropped again.
     /// </summary>
     /// <param name="path">The path or address of the database.</param>

@@ -21,7 +21,7 @@ internal sealed class TableBuilder(
 {
     private readonly ColumnMigration _migration = new(database, sources, databaseArgument);
 
-    /// <summary>Adds the table of an object. For a space (a group of objects with shared transactions), adds one table for each of its objects.</summary>
+    /// <summary>Adds the table of an object. For a space, adds one table for each of its objects.</summary>
     /// <param name="choice">The object's name, and the options of its table.</param>
     /// <param name="objectId">The object; null if the name refers to an object inside a space.</param>
     /// <param name="isWritable">Whether the table accepts edits; null to keep the setting of an existing table.</param>
@@ -97,7 +97,7 @@ internal sealed class TableBuilder(
     {
         using var held = await catalog.LockAsync(cancel).ConfigureAwait(false);
         string baseName = database.NameOf(choice.Name), name = baseName;
-        // Two objects in one space (a group of objects) can have the same name. The later one's table gets a suffix such as _2.
+        // Two objects in one space can have the same name. The later one's table gets a suffix such as _2.
         for (int i = 2; member is not null && catalog.Tables.Any(other => other.Name == name && other.Object == id && other.Member != member); i++)
             name = $"{baseName}_{i}";
         await RetargetAsync(choice, name, id, member, cancel).ConfigureAwait(false);
@@ -172,7 +172,7 @@ internal sealed class TableBuilder(
         await synchronizer.RunRoundAsync(retryFailed: true, Switch, RequireFilled, cancel).ConfigureAwait(false);
 
         // Points the table at the new object, and refuses its pending edits. Pending inserts are normally kept for the new object.
-        // In a space (a group of objects), they are refused too.
+        // In a space, they are refused too.
         // A transaction there can span several tables, and the tables switch one by one. So the transaction could not be applied as a whole.
         void Switch()
         {

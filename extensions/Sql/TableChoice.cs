@@ -7,7 +7,7 @@ namespace Hhs.Sql;
 /// <summary>Selects an object to show as an SQL table, by the name that the object has on this node. A string converts to a choice implicitly.</summary>
 /// <remarks>
 /// The string can also be the id of an object that has a name.
-/// For a space (a group of objects) that this node has created, it can be the seed string from which the space was created.
+/// For a space that this node has created, it can be the seed string from which the space was created.
 /// </remarks>
 public sealed class TableChoice
 {
@@ -26,7 +26,7 @@ public sealed class TableChoice
 
     /// <summary>
     /// The columns that contain keys of other tables, like foreign keys.
-    /// A choice of a space (a group of objects) produces several tables, so <c>Table</c> names the table that has the column.
+    /// A choice of a space produces several tables, so <c>Table</c> names the table that has the column.
     /// Null means this choice's own table.
     /// </summary>
     internal IReadOnlyList<(string? Table, string Column, string Target)> References { get; private init; } = [];
@@ -79,7 +79,7 @@ public sealed class TableChoice
     /// </summary>
     /// <remarks>
     /// The view <c>hhs_dangling</c> lists references to missing rows.
-    /// If both tables belong to one space (a group of objects with shared transactions), an SQL edit that refers to a missing row is refused.
+    /// If both tables belong to one space, an SQL edit that refers to a missing row is refused.
     /// </remarks>
     /// <param name="property">The property.</param>
     /// <param name="table">The other object's name.</param>
@@ -115,7 +115,7 @@ public sealed class TableChoice
     /// <summary>Returns a copy of this choice with another name.</summary>
     internal TableChoice WithName(string name) => new(name, this) { Columns = Columns, TypedColumns = TypedColumns, References = References };
 
-    /// <summary>Returns a choice for one member of the space (group of objects) that this choice selects. The references are copied.</summary>
+    /// <summary>Returns a choice for one member of the space that this choice selects. The references are copied.</summary>
     internal TableChoice ForMember(string member) => new(member, this) { References = References, IsInFamily = IsInFamily };
 
     /// <inheritdoc cref="Of(string)"/>

@@ -29,7 +29,7 @@ internal sealed class TableSources(HhsNode node, TablesDatabase database, TableS
     /// <summary>Returns whether the local store has a full or partial copy of the object.</summary>
     public bool IsStored(ContentHash id) => node.Journal.Contains(id, id) || StoredPart.All(node.Journal).Contains(id);
 
-    /// <summary>Opens the object that a group of tables shows, and returns the helper that syncs these tables with it once.</summary>
+    /// <summary>Opens the object that a set of tables shows, and returns the helper that syncs these tables with it once.</summary>
     /// <exception cref="HhsException">The object is not stored locally.</exception>
     public async Task<TableGroupUpdate> OpenGroupAsync(TableDefinition[] group, CancellationToken cancel)
     {

@@ -6,7 +6,7 @@ namespace Hhs.Sql;
 /// <summary>Synchronizes live tables with their objects, in rounds.</summary>
 /// <remarks>
 /// A round is one database transaction. It first writes the pending edits of the tables to the objects, and then writes the changes of the objects
-/// to the tables. If a group of tables fails, its error is stored in <c>hhs_tables</c>, and the other groups continue.
+/// to the tables. If a set of tables fails, its error is stored in <c>hhs_tables</c>, and the other sets continue.
 /// </remarks>
 /// <param name="node">The local node.</param>
 /// <param name="database">The database that contains the tables.</param>

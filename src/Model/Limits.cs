@@ -80,7 +80,7 @@ internal static class Limits
     public const int ConditionSeenBytesMax = 4096;
 
     /// <summary>
-    /// The maximum number of objects in a space, which is a group of objects that transactions change together.
+    /// The maximum number of objects in a space, which is a set of objects that transactions change together.
     /// A further object is refused as <see cref="RejectCode.OverLimit"/>.
     /// </summary>
     public const int SpaceMembersMax = 1024;

@@ -66,7 +66,7 @@ public sealed partial class FolderTests
         {
             ([_, "Features" or "Migrations", ..], _) => null,
             ([var own, ..], [var project, "Features", var feature, ..]) when own == project => $"{project}/{feature}",
-            (["Model", "Types"], ["Model", "History" or "Permissions" or "States"]) => Folder,
+            (["Model", "Types"], ["Model", "Edits" or "Permissions" or "States"]) => Folder,
             _ => null,
         };
     }

@@ -6,7 +6,7 @@ using Hhs.Model.Types.Record;
 namespace Hhs.Sql.Kept;
 
 /// <summary>
-/// Translates the SQL edits of one table into the operations of a transaction in a space (a group of objects).
+/// Translates the SQL edits of one table into the operations of a transaction in a space.
 /// It also creates preconditions: the edited data must still be as the table showed it.
 /// So the transaction is refused if someone else has changed that data.
 /// </summary>
@@ -47,7 +47,7 @@ internal sealed class MemberEdits
     /// <summary>The table's definition.</summary>
     public TableDefinition Table { get; }
 
-    /// <summary>The object that the table shows. It is a member of a space (a group of objects with shared transactions).</summary>
+    /// <summary>The object that the table shows. It is a member of a space.</summary>
     public SpaceMember Member { get; }
 
     /// <summary>The values that were written to a log, set or list, by the keys of their rows in the table.</summary>

@@ -9,7 +9,7 @@ namespace Hhs.Sql.Kept;
 
 /// <summary>
 /// Translates the SQL edits of a counter, register or text into the operations and preconditions of a transaction.
-/// The object is a member of a space (a group of objects with shared transactions).
+/// The object is a member of a space.
 /// </summary>
 /// <param name="member">The object in the space.</param>
 /// <param name="shown">The contents of the space at the version that the row shows.</param>

@@ -4,7 +4,7 @@ using Hhs.Actors.Spaces;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Writes SQL edits to a space (a group of objects with shared transactions). Each SQL transaction becomes one transaction in the space.</summary>
+/// <summary>Writes SQL edits to a space. Each SQL transaction becomes one transaction in the space.</summary>
 /// <remarks>
 /// Each transaction is written on the latest version of the space, so that it is checked against the changes of other writers.
 /// The table may have shown an older version. So the transaction gets preconditions that the edited data is still as the table showed it.

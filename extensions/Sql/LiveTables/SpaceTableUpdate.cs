@@ -11,7 +11,7 @@ using Hhs.Model.Types.Space;
 namespace Hhs.Sql.Kept;
 
 /// <summary>
-/// Syncs all tables of a space (a group of objects with shared transactions), within one database transaction.
+/// Syncs all tables of a space, within one database transaction.
 /// All these tables show the same version, so no transaction of the space is ever partly visible.
 /// </summary>
 /// <param name="database">The database that contains the tables.</param>

@@ -9,7 +9,7 @@ namespace Hhs.Sql.Kept;
 /// <param name="Object">The id of the object that the table shows, or of its space.</param>
 internal sealed record TableDefinition(string Name, ContentHash Object)
 {
-    /// <summary>If <see cref="Object"/> is a space (a group of objects), the id of the one object in it that the table shows. Otherwise null.</summary>
+    /// <summary>If <see cref="Object"/> is a space, the id of the one object in it that the table shows. Otherwise null.</summary>
     public ContentHash? Member { get; init; }
 
     /// <summary>The version that the table shows, and on which its edits are based; null until the table is filled.</summary>

@@ -25,7 +25,7 @@ internal enum RowKind
     Value,
 }
 
-/// <summary>Reads an object as table rows. The object can stand alone, or be a member of a space (a group of objects with shared transactions).</summary>
+/// <summary>Reads an object as table rows. The object can stand alone, or be a member of a space.</summary>
 internal interface IObjectRows
 {
     /// <summary>The kind of the object.</summary>

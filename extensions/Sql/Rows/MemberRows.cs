@@ -7,7 +7,7 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Sql;
 
-/// <summary>Reads one member of a space (a group of objects with shared transactions) as table rows.</summary>
+/// <summary>Reads one member of a space as table rows.</summary>
 internal sealed class MemberRows : IObjectRows
 {
     private readonly SpaceMember _member;
@@ -18,7 +18,7 @@ internal sealed class MemberRows : IObjectRows
         (_member, _contents, _previous, _edited, Kind) = (member, contents, previous, edited, KindOf(member, contents));
 
     /// <summary>
-    /// Returns the rows of one member of a space (a group of objects); null if the member is a single value, such as a counter.
+    /// Returns the rows of one member of a space; null if the member is a single value, such as a counter.
     /// A member that no longer exists has no rows.
     /// </summary>
     /// <param name="member">The object in the space.</param>
@@ -85,7 +85,7 @@ internal sealed class MemberRows : IObjectRows
     private string KeyOf(RecordField field) => Kind == RowKind.Map ? StoredItem.Of(field.Name).Key! : field.Name;
 
     /// <summary>
-    /// Finds the object that a table name such as <c>theatre_seats</c> refers to: the member <c>seats</c> of the space (group of objects)
+    /// Finds the object that a table name such as <c>theatre_seats</c> refers to: the member <c>seats</c> of the space
     /// <c>theatre</c>. Returns null if there is none.
     /// </summary>
     public static async Task<(string Name, ContentHash Space, SpaceMember Member)?> FindAsync(HhsNode node, string table, CancellationToken cancel)
@@ -102,15 +102,15 @@ internal sealed class MemberRows : IObjectRows
     }
 
     /// <summary>
-    /// Returns whether a table could belong to a space (a group of objects), judging by its name.
+    /// Returns whether a table could belong to a space, judging by its name.
     /// For the space <c>theatre</c>, the name must start with <c>theatre_</c>.
     /// </summary>
     public static bool HasSpacePrefix(string table, string space) => table.StartsWith(TableOf(space, ""), StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Returns the table name for a member of a space (a group of objects). It joins the two names, as in <c>theatre_seats</c>.</summary>
+    /// <summary>Returns the table name for a member of a space. It joins the two names, as in <c>theatre_seats</c>.</summary>
     public static string TableOf(string space, string member) => SqlText.NameOf($"{space}_{member}");
 
-    /// <summary>Returns whether a member of a space (a group of objects) is a map, list, record, log or set, judging by its contents.</summary>
+    /// <summary>Returns whether a member of a space is a map, list, record, log or set, judging by its contents.</summary>
     public static RowKind KindOf(SpaceMember member, object? contents) => contents switch
     {
         IReadOnlyList<RecordField> { Count: > 0 } fields when fields.All(field => StoredItem.Of(field.Name).Key is not null) => RowKind.Map,

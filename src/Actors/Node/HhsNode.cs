@@ -127,7 +127,7 @@ public sealed class HhsNode : IAsyncDisposable, INoSerializationVerificationNeed
     /// </summary>
     public ValueTask DisposeAsync() => _isBorrowed ? default : new(Runtime.StopAsync());
 
-    // The following members expose the node's keys, its store, and its groups of operations.
+    // The following members expose the node's keys, its store, and its sets of operations.
 
     /// <summary>The id of the node's key. Peers use it to verify that they are connected to this node.</summary>
     public KeyId KeyId => Runtime.Ready.KeyId;
@@ -347,7 +347,7 @@ public sealed class HhsNode : IAsyncDisposable, INoSerializationVerificationNeed
             name, seed => SetPayloads.Create(ApplyOptions(new() { Seed = seed, Authority = authority }, options), false), isPrivate, cancel);
 
     /// <summary>
-    /// Opens or creates the space (a group of objects that transactions can change together) with the given local name.
+    /// Opens or creates the space with the given local name.
     /// A new space has you as its creator, and <paramref name="options"/> changes its default settings.
     /// </summary>
     /// <inheritdoc cref="TextAsync"/>

@@ -282,7 +282,7 @@ internal sealed class NodeActor : HandlerActor, IWithUnboundedStash
         Receive<NodeProtocol.GetReady>(_ => Sender.Tell(Ready));
         Receive<NodeProtocol.GetSeed>(get => Sender.Tell(new NodeProtocol.Seed(SeedOf(_node.Identity, get.Name))));
         Receive<MeshActor.Accepted>(_node.Mesh.Forward);
-        Receive<NodeProtocol.SignSnapshot>(claim => Sender.Tell(StateClaim.Make(claim.Head, _node.Identity)));
+        Receive<NodeProtocol.SignSnapshot>(claim => Sender.Tell(SignedSnapshot.Make(claim.Head, _node.Identity)));
         // The readiness check lives here, and not in the command-line tool. So an app that embeds the node gets the same health check as 'hhs serve'.
         Receive<NodeProtocol.GetReadiness>(_ =>
         {

@@ -91,7 +91,7 @@ public sealed class NodePeers
     /// The call shares an unencrypted object with the allowed peers.
     /// </remarks>
     public Task OfferToAsync(ContentHash id, Audience audience, CancellationToken cancel = default) =>
-        _client.AskAsync<Status.Success>(new AudiencesActor.Set(id, ArgumentChecks.NotNull(audience) switch
+        _client.AskAsync<Status.Success>(new AllowListsActor.Set(id, ArgumentChecks.NotNull(audience) switch
         {
             Audience.Keys(var keys) => new Audience.Keys(ArgumentChecks.CopyNotNull(keys)),
             Audience.Holders(var authority, var capability) => new Audience.Holders(authority, ArgumentChecks.NotNull(capability)),
@@ -100,7 +100,7 @@ public sealed class NodePeers
 
     /// <summary>Returns an object's allow list.</summary>
     public Task<Audience> AudienceAsync(ContentHash id, CancellationToken cancel = default) =>
-        _client.AskAsync<Audience>(new AudiencesActor.Get(id), cancel: cancel);
+        _client.AskAsync<Audience>(new AllowListsActor.Get(id), cancel: cancel);
 
     /// <summary>Returns the open sessions with peers.</summary>
     public async Task<IReadOnlyList<MeshProtocol.PeerInfo>> ListAsync(CancellationToken cancel = default) =>
@@ -125,7 +125,7 @@ public sealed class NodePeers
 
     /// <summary>Shares an object, or marks one that is about to be created as unshared. See <see cref="LocalDevice.UnsharedObjects"/>.</summary>
     internal Task SetSharedAsync(ContentHash id, bool isShared, CancellationToken cancel) =>
-        _client.AskAsync<Status.Success>(new AudiencesActor.SetShared(id, isShared), cancel: cancel);
+        _client.AskAsync<Status.Success>(new AllowListsActor.SetShared(id, isShared), cancel: cancel);
 
     /// <summary>Returns the objects that this members-only relay has admitted. The list is empty for any other node.</summary>
     internal async Task<AdmissionProtocol.Admitted[]> AdmittedAsync(CancellationToken cancel = default) =>

@@ -36,7 +36,7 @@ public static class NodeProtocol
     /// </summary>
     internal sealed record Seed(string Text);
 
-    /// <summary>Asks the node to sign a snapshot of an object's state. The reply is a <see cref="StateClaim"/>.</summary>
+    /// <summary>Asks the node to sign a snapshot of an object's state. The reply is a <see cref="SignedSnapshot"/>.</summary>
     internal sealed record SignSnapshot(StateHead Head);
 
     /// <summary>Asks whether the node is ready for requests. The reply is <see cref="Readiness"/>.</summary>

@@ -38,7 +38,7 @@ internal static class PrivateUpkeep
     }
 
     /// <summary>
-    /// Runs the pending maintenance of invitations and of the home object (the user's private list of devices and objects).
+    /// Runs the pending maintenance of invitations and of the home object.
     /// A running node does this in the background. A short-lived command-line command calls this method before it exits.
     /// </summary>
     public static async Task RunUpkeepAsync(this HhsNode node)

@@ -109,7 +109,7 @@ public static class ObjectsProtocol
     public sealed record Objects(IReadOnlyList<(ContentHash Id, long Entries)> Stored);
 
     /// <summary>
-    /// Reports that a space (a group of objects with transactions) has stored two conflicting seals.
+    /// Reports that a space has stored two conflicting seals.
     /// A seal is an entry that makes the order of earlier transactions final.
     /// </summary>
     internal sealed record Contradicted(ContentHash Id, string SealAuthority, IReadOnlyList<ContentHash> Seals);

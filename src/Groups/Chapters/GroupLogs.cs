@@ -46,10 +46,10 @@ internal sealed class GroupLogs
     public long Version => _blocks + Requests.List.LastNumber + Entries.List.LastNumber;
 
     /// <summary>Raised before a seal extends the line.</summary>
-    public event Action<Decision>? Extending;
+    public event Action<JudgedSeal>? Extending;
 
     /// <summary>Raised after the node has changed to another line, with the old line and the seals that only the new one has.</summary>
-    public event Action<Roster, IReadOnlyList<Decision>>? Switched;
+    public event Action<Roster, IReadOnlyList<JudgedSeal>>? Switched;
 
     /// <summary>Raised for each welcome that arrives, sealed or not.</summary>
     public event Action<GroupEntry>? Welcomed;
@@ -62,7 +62,7 @@ internal sealed class GroupLogs
     }
 
     /// <summary>Adds a block that <see cref="RosterJudge"/> has accepted as the line's next.</summary>
-    public void Extend(Block block, Decision decision)
+    public void Extend(Block block, JudgedSeal decision)
     {
         var present = Chapters.Of(Roster.Present);
         Extending?.Invoke(decision);
@@ -76,10 +76,10 @@ internal sealed class GroupLogs
     }
 
     /// <summary>Changes to another line. The first block follows a seal of the present line, and the removals after that seal are asked for again.</summary>
-    public void Switch(IReadOnlyList<(Block Block, Decision Decision)> path)
+    public void Switch(IReadOnlyList<(Block Block, JudgedSeal JudgedSeal)> path)
     {
-        var (old, left) = (Roster, RosterLog.SealOf(Roster.Line[path[0].Decision.Number]));
-        var lost = old.Line.Skip(path[0].Decision.Number).Where(decision => decision.IsRemoval).Select(each => RosterLog.RequestAt(each.Number)).ToList();
+        var (old, left) = (Roster, RosterLog.SealOf(Roster.Line[path[0].JudgedSeal.Number]));
+        var lost = old.Line.Skip(path[0].JudgedSeal.Number).Where(decision => decision.IsRemoval).Select(each => RosterLog.RequestAt(each.Number)).ToList();
         foreach (var (block, decision) in path) RosterLog.Append(block, decision);
         _blocks++;
         Chapters.Reload();
@@ -87,7 +87,7 @@ internal sealed class GroupLogs
         Forks.CheckAgain();
         Forks.Compare(path[0].Block.Seal, left);
         lost.ForEach(Requests.AddLost);
-        Switched?.Invoke(old, [.. path.Select(step => step.Decision)]);
+        Switched?.Invoke(old, [.. path.Select(step => step.JudgedSeal)]);
     }
 
     /// <summary>Adds the next block of a chapter. Returns the reason if it is refused.</summary>

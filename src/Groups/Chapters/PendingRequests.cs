@@ -11,12 +11,12 @@ internal sealed class PendingRequests(Diary diary, RosterLog roster, Func<long> 
     public List<GroupEntry> InOrder() => [.. List.Entries.OrderBy(entry => (!_lost.Contains(entry.Id), entry.Body is not Removal))];
 
     /// <summary>The effects of the pending removals that would end the chapter.</summary>
-    public IEnumerable<Decision> Removals =>
-        List.Entries.Where(entry => entry.Body is Removal).Select(entry => Judge(entry).Decision).OfType<Decision>().Where(removal => removal.EndsChapter);
+    public IEnumerable<JudgedSeal> Removals =>
+        List.Entries.Where(entry => entry.Body is Removal).Select(entry => Judge(entry).JudgedSeal).OfType<JudgedSeal>().Where(removal => removal.EndsChapter);
 
     public void Load()
     {
-        foreach (var entry in List.Stored(roster.Group).Where(entry => Judge(entry).Decision is not null)) List.Add(entry, null);
+        foreach (var entry in List.Stored(roster.Group).Where(entry => Judge(entry).JudgedSeal is not null)) List.Add(entry, null);
         List.ForgetOthers();
     }
 
@@ -26,7 +26,7 @@ internal sealed class PendingRequests(Diary diary, RosterLog roster, Func<long> 
     /// <summary>Returns the reason why a peer's request is not taken now, or null. The caller verifies its signatures.</summary>
     public Reject? WhyNot(GroupEntry request)
     {
-        if (Judge(request) is { Decision: null } refused) return refused.Why;
+        if (Judge(request) is { JudgedSeal: null } refused) return refused.Why;
         if (!HasRoomFor(request.Author)) return NoRoom;
 
         // Anybody with a link can make up authors, so those must not take the room of members' requests.
@@ -38,7 +38,7 @@ internal sealed class PendingRequests(Diary diary, RosterLog roster, Func<long> 
     /// <summary>Takes a removal that another line has sealed, if it counts in this one.</summary>
     public void AddLost(GroupEntry request)
     {
-        if (request.Body is not Removal || Judge(request).Decision is null) return;
+        if (request.Body is not Removal || Judge(request).JudgedSeal is null) return;
         _lost.Add(request.Id);
         if (!List.Has(request.Id)) List.Add(request, null);
     }
@@ -52,7 +52,7 @@ internal sealed class PendingRequests(Diary diary, RosterLog roster, Func<long> 
     /// <summary>Drops the requests that are sealed, stale or overtaken.</summary>
     public void CheckAgain()
     {
-        foreach (var entry in List.Entries.Where(entry => Judge(entry).Decision is null).ToList()) List.Remove(entry.Id);
+        foreach (var entry in List.Entries.Where(entry => Judge(entry).JudgedSeal is null).ToList()) List.Remove(entry.Id);
         _lost.RemoveWhere(id => !List.Has(id));
     }
 

@@ -17,7 +17,7 @@ internal sealed class Retention
     }
 
     /// <summary>The base whose days are being counted, or null.</summary>
-    public Decision? Base => _waiting is { } waiting ? _logs.Roster.Find(waiting.Seal) : null;
+    public JudgedSeal? Base => _waiting is { } waiting ? _logs.Roster.Find(waiting.Seal) : null;
 
     /// <summary>Returns the oldest chapter of a line that all nodes keep: that of its newest base which has <c>now</c> or is thirty days old.</summary>
     /// <remarks>Earlier writes may exist only as items, so their authors cannot send them again after a takeover.</remarks>
@@ -28,11 +28,11 @@ internal sealed class Retention
     {
         return line.ChapterAt(line.Bases.LastOrDefault(each => each.Number < before && IsDue(each))?.Number ?? 0);
 
-        bool IsDue(Decision sealedBase) => sealedBase.Detail is DecisionDetail.Based { IsNow: true } || seconds - sealedBase.Time >= Period;
+        bool IsDue(JudgedSeal sealedBase) => sealedBase.Detail is SealDetail.Based { IsNow: true } || seconds - sealedBase.Time >= Period;
     }
 
     /// <summary>Starts to count for a base, or with null for none.</summary>
-    public void Begin(Decision? sealedBase)
+    public void Begin(JudgedSeal? sealedBase)
     {
         if (sealedBase is not null)
         {
@@ -44,7 +44,7 @@ internal sealed class Retention
     }
 
     /// <summary>Reads the clock, and returns <see cref="Base"/> if its time is up.</summary>
-    public Decision? FindExpired(bool isRelay)
+    public JudgedSeal? FindExpired(bool isRelay)
     {
         if (_waiting is not var (seal, age, readAt)) return null;
         long stepMax = isRelay ? RelayStepMax : DeviceStepMax;

@@ -35,7 +35,7 @@ internal sealed class BaseRenewal(GroupLogs logs, OwnKeys own, GroupReader reade
         _notBefore = environment.Elapsed() + Pause;
     }
 
-    private Backlog EndedSince(Decision newest) => Roster.Chapters.Skip(Roster.ChapterAt(newest.Number).Index).SkipLast(1)
+    private Backlog EndedSince(JudgedSeal newest) => Roster.Chapters.Skip(Roster.ChapterAt(newest.Number).Index).SkipLast(1)
         .Aggregate(default(Backlog), (backlog, chapter) => backlog.With(logs.Chapters.Of(chapter), KeyWork));
 
     // A newcomer checks each chapter's key, with one X25519 for each reader.
@@ -50,7 +50,7 @@ internal sealed class BaseRenewal(GroupLogs logs, OwnKeys own, GroupReader reade
     }
 
     // It uses only this device's clock. If that differed much from the sealer's, each transaction would cause a base.
-    private bool IsOld(Decision newest)
+    private bool IsOld(JudgedSeal newest)
     {
         long now = environment.Seconds();
         var note = new FieldReader(logs.Diary.Find(Note.BaseSeen) ?? default);

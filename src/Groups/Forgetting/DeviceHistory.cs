@@ -14,10 +14,10 @@ internal sealed class DeviceHistory(
     public bool IsSettled => reader.IsCurrent && loader.FirstChapter is not null && !undone.IsUnchecked;
 
     /// <summary>Returns true if the device has its own state at a base, or begins at a later one.</summary>
-    public bool CanBeginAt(Decision sealedBase) => BeginsAtOrAfter(sealedBase) || bases.OwnStateAt(sealedBase) is not null;
+    public bool CanBeginAt(JudgedSeal sealedBase) => BeginsAtOrAfter(sealedBase) || bases.OwnStateAt(sealedBase) is not null;
 
     /// <summary>Makes the own state at a base the origin, unless the origin is later. Returns false if that state's file is damaged.</summary>
-    public bool TryBeginAt(Decision sealedBase)
+    public bool TryBeginAt(JudgedSeal sealedBase)
     {
         if (BeginsAtOrAfter(sealedBase))
         {
@@ -52,7 +52,7 @@ internal sealed class DeviceHistory(
     public void OnOldSpaceDeleted() => review.OnOldSpaceDeleted();
 
     /// <summary>Drops all files but the origin, the newest base, the pending bases, and the own states at the given bases.</summary>
-    public void DropUnusedFiles(Decision?[] wanted)
+    public void DropUnusedFiles(JudgedSeal?[] wanted)
     {
         var (roster, requests) = (logs.Roster, logs.Requests.List);
         var situation = (roster.Head.Id, loader.Origin, bases.Version, requests.LastNumber, requests.Count);
@@ -60,10 +60,10 @@ internal sealed class DeviceHistory(
         _filesCheckedFor = situation;
 
         var named = requests.Entries.Select(entry => entry.Body).Append(loader.Newest).OfType<Request.Base>().Select(request => request.File);
-        var coming = wanted.Append(roster.Bases is [.., var newest] ? newest : null).OfType<Decision>().Where(each => !BeginsAtOrAfter(each));
+        var coming = wanted.Append(roster.Bases is [.., var newest] ? newest : null).OfType<JudgedSeal>().Where(each => !BeginsAtOrAfter(each));
         var states = coming.Select(bases.OwnStateAt).Append(loader.Origin).OfType<Origin>();
         logs.Files.KeepOnly(named.Concat(states.Select(state => state.File)));
     }
 
-    private bool BeginsAtOrAfter(Decision sealedBase) => loader.FirstChapter?.Index >= logs.Roster.ChapterAt(sealedBase.Number).Index;
+    private bool BeginsAtOrAfter(JudgedSeal sealedBase) => loader.FirstChapter?.Index >= logs.Roster.ChapterAt(sealedBase.Number).Index;
 }

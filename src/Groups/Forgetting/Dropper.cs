@@ -10,7 +10,7 @@ namespace Hhs.Groups;
 internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, DeviceHistory history, GroupEnvironment environment)
 {
     private readonly Retention _retention = new(logs, environment);
-    private (ContentHash Head, Chapter? First, int Oldest, Decision? Now) _known;
+    private (ContentHash Head, Chapter? First, int Oldest, JudgedSeal? Now) _known;
     private ContentHash? _checkedFor;   // The last value of ForgottenAt since the start.
 
     /// <summary>The number of drops since the start.</summary>
@@ -20,7 +20,7 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
     public OwnVerdicts Verdicts => history.Verdicts;
 
     /// <summary>The newest base with <c>now</c>, or null.</summary>
-    public Decision? ForgottenAt => Known.Now;
+    public JudgedSeal? ForgottenAt => Known.Now;
 
     /// <summary>True if this node has dropped all chapters before <see cref="ForgottenAt"/>, but its store may still have their bytes.</summary>
     /// <remarks>The host then overwrites the store's free space, and calls <see cref="OnScrubbed"/>.</remarks>
@@ -54,7 +54,7 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
     }
 
     /// <summary>Notes where the node has left a line. That line's chapters count as old as the last chapter that both lines have.</summary>
-    public void OnSwitched(Decision firstNew)
+    public void OnSwitched(JudgedSeal firstNew)
     {
         int parted = Math.Min(Roster.ChapterAt(firstNew.Number - 1).Index, IndexIn(Note.LeftLine) ?? int.MaxValue);
         logs.Diary.Put(Note.LeftLine, default, new FieldWriter().Int(parted).ToArray());
@@ -77,8 +77,8 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
             _checkedFor = ForgottenAt?.Id;
 
             if (!(_retention.Base is { } waiting && CanDropBehind(waiting))) _retention.Begin(CanDropBehind(newest) ? newest : null);
-            Decision?[] due = [IsRelay && environment.IsFull() ? newest : null, FindForgetting(), _retention.FindExpired(IsRelay)];
-            if (due.OfType<Decision>().Where(CanDropBehind).MaxBy(each => each.Number) is { } chosen) DropBehind(chosen);
+            JudgedSeal?[] due = [IsRelay && environment.IsFull() ? newest : null, FindForgetting(), _retention.FindExpired(IsRelay)];
+            if (due.OfType<JudgedSeal>().Where(CanDropBehind).MaxBy(each => each.Number) is { } chosen) DropBehind(chosen);
         }
         history.DropUnusedFiles([_retention.Base, ForgottenAt]);
     }
@@ -92,7 +92,7 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
 
     private int? OldestUnscrubbed => IndexIn(Note.Unscrubbed) + BeforeAllChapters;
 
-    private (ContentHash Head, Chapter? First, int Oldest, Decision? Now) Known
+    private (ContentHash Head, Chapter? First, int Oldest, JudgedSeal? Now) Known
     {
         get
         {
@@ -108,15 +108,15 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
 
     private int? IndexIn(Note kind) => logs.Diary.Find(kind) is { } note ? new FieldReader(note).Int() : null;
 
-    private int IndexOf(Decision sealedBase) => Roster.ChapterAt(sealedBase.Number).Index;
+    private int IndexOf(JudgedSeal sealedBase) => Roster.ChapterAt(sealedBase.Number).Index;
 
-    private bool CanDropBehind(Decision sealedBase) => Known.Oldest < IndexOf(sealedBase) && (IsRelay || history.CanBeginAt(sealedBase));
+    private bool CanDropBehind(JudgedSeal sealedBase) => Known.Oldest < IndexOf(sealedBase) && (IsRelay || history.CanBeginAt(sealedBase));
 
     // A takeover can undo the key of the base with "now". A device then has no state at that base, so the next one serves.
-    private Decision? FindForgetting() =>
+    private JudgedSeal? FindForgetting() =>
         ForgottenAt is { } now && Known.Oldest < IndexOf(now) ? Roster.Bases.FirstOrDefault(each => each.Number >= now.Number && CanDropBehind(each)) : null;
 
-    private void DropBehind(Decision sealedBase)
+    private void DropBehind(JudgedSeal sealedBase)
     {
         int oldest = Math.Min(Known.Oldest, OldestUnscrubbed ?? int.MaxValue);
         if (IsRelay) holdings.BeginAt(Roster.ChapterAt(sealedBase.Number));

@@ -81,8 +81,8 @@ internal sealed class ForgetRequest
         (isLevel && _logs.Chapters.Of(Roster.Present).Transactions == 0)
         || Roster.Line.Skip(Roster.Find(progress.Head)!.Number + 1).Any(seal => seal.Kind == EntryKind.End && _own.Find(seal.Author) is not null);
 
-    private bool Fulfils(Decision sealedBase, Progress progress) =>
-        sealedBase.Detail is DecisionDetail.Based { IsNow: true } && Roster.ChapterAt(sealedBase.Number).Start >= progress.FirstSeal;
+    private bool Fulfils(JudgedSeal sealedBase, Progress progress) =>
+        sealedBase.Detail is SealDetail.Based { IsNow: true } && Roster.ChapterAt(sealedBase.Number).Start >= progress.FirstSeal;
 
     private void Save(Progress progress)
     {

@@ -70,7 +70,7 @@ internal sealed class MemberCommands(GroupContext context) : IGroupRequests
     {
         if (_tickets.Find(ticket) is not { } change) return new GroupMessages.Outcome(null, null);
         if (change is { IsSealed: false, Error: { } why }) return why;
-        string? awaited = change.IsSealed ? change.AwaitedAfterSeal() : GroupDescription.DescribeSealer(Replica);
+        string? awaited = change.IsSealed ? change.AwaitedAfterSeal() : GroupTroubles.DescribeSealer(Replica);
 
         // A guest who is removed before she has read the group never gets its items.
         if (awaited == AwaitedItems && Replica.Own.WasRemoved) return Removed;
@@ -79,7 +79,7 @@ internal sealed class MemberCommands(GroupContext context) : IGroupRequests
 
     private Change WithPerson(string key, Func<Member, Change> begin)
     {
-        var member = KeyId.TryParse(key, out var id) ? Roster.FindMember(GroupDescription.PersonOf(id, Roster)) : null;
+        var member = KeyId.TryParse(key, out var id) ? Roster.FindMember(GroupPast.PersonOf(id, Roster)) : null;
         return member is null ? Change.Refused($"{key} is neither a member nor a member's device, as far as this device knows") : begin(member);
     }
 
@@ -97,7 +97,7 @@ internal sealed class MemberCommands(GroupContext context) : IGroupRequests
     }
 
     private string? AwaitedClosing() => Replica.Own.Right >= Right.Manage && Roster.OpenLinks.Any(link => link.IsExposed)
-        ? $"the closing of the invitations to reach {GroupDescription.DescribeSealer(Replica)}"
+        ? $"the closing of the invitations to reach {GroupTroubles.DescribeSealer(Replica)}"
         : null;
 
     private Change LetIn(Card card, Right right, string[] excluded)
@@ -157,7 +157,7 @@ internal sealed class MemberCommands(GroupContext context) : IGroupRequests
 
     private string? AwaitedFor(IEnumerable<KeyId> newcomers) =>
         newcomers.Any(key => Roster.FindReader(key) is { IsIn: true } && !Replica.IsReadableBy(key))
-            ? $"the newcomer's keys and the group's rules to reach {GroupDescription.DescribeSealer(Replica)}"
+            ? $"the newcomer's keys and the group's rules to reach {GroupTroubles.DescribeSealer(Replica)}"
             : null;
 
     private Change Join(SecretKey link, Card card)

@@ -25,10 +25,10 @@ internal sealed class MemberQueries(GroupContext context) : IGroupRequests
 
     private object? Answer(IObjectQuery query) => query switch
     {
-        GroupMessages.GetEvents(var most) => GroupDescription.EventsOf(Replica, most),
+        GroupMessages.GetEvents(var most) => GroupPast.EventsOf(Replica, most),
         GroupMessages.GetRoster => GroupRoster.Of(Roster, context.Host.UtcNow.ToUnixTimeSeconds()),
         GroupMessages.GetSelf => new GroupSelf(Replica.Own.Person?.ToString(), HasNothing()),
-        GroupMessages.GetStatus => GroupDescription.StatusOf(Replica, context.Host.UtcNow),
+        GroupMessages.GetStatus => GroupTroubles.StatusOf(Replica, context.Host.UtcNow),
         GroupMessages.HasItems => context.View.IsReady,
         LinkMessages.GetLinks => ListLinks(),
         MemberMessages.GetMembers { Only: var only } => ListMembers(only),

@@ -32,7 +32,7 @@ internal static class OwnRemoval
         {
             var payloads = new PayloadStore(group, journal, cachedBytesMax: 0);
             if (!payloads.TryRead(group, out _) || GroupCreate.TryRead(payloads.PayloadOf(group)) is not { } create) return null;
-            if (RosterJudge.JudgeCreate(group, create).Decision is not { } founding) return null;
+            if (RosterJudge.JudgeCreate(group, create).JudgedSeal is not { } founding) return null;
             var log = new RosterLog(new GroupStore(journal, group, isReadOnly: true), create, founding);
             log.Load();
             return log.Roster;

@@ -42,7 +42,7 @@ internal sealed class PinKeeper(GroupContext context)
 
     private bool HasRead => Replica.Parts.Loader.Origin is not null;
 
-    private bool TakesPower(Decision seal) => seal.Detail is DecisionDetail.Struck(var person, _)
+    private bool TakesPower(JudgedSeal seal) => seal.Detail is SealDetail.Struck(var person, _)
         ? seal.EndsChapter && Roster.FindMember(person)!.At(seal.Number).Right == Right.Own
         : seal.Rights.Any(change => change.Before == Right.Own);
 }

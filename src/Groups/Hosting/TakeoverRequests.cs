@@ -63,7 +63,7 @@ internal sealed class TakeoverRequests(GroupContext context) : IGroupRequests
         if (HasNewBase && (Replica.Sync.IsLevelWithSealer || !Replica.Condition.IsSealerConnected)) return Done();
         if (Replica.Condition.Doubted.Count > 0) return Awaiting("you to remove or accept the members whom this device doubts");
         string author = Replica.Own.Right >= Right.Manage ? "the" : "a manager's device to bring the";
-        return Awaiting($"{author} group's rules and items to reach {GroupDescription.DescribeSealer(Replica)}");
+        return Awaiting($"{author} group's rules and items to reach {GroupTroubles.DescribeSealer(Replica)}");
     }
 
     // Loading gives up a state that this device may have verified itself.

@@ -7,15 +7,15 @@ internal sealed class BaseChecker(GroupLogs logs, BaseLoader loader)
 
     /// <summary>The bases of the line that differ from this device's state.</summary>
     /// <remarks>A base whose key the chapter lacks is not among them. Nobody can load it, and a restored sealer can cause that for an honest one.</remarks>
-    public IEnumerable<Decision> Disputed =>
-        logs.Diary.All(Note.CheckedBase).Select(note => logs.Roster.Find(note.Key)).OfType<Decision>()
+    public IEnumerable<JudgedSeal> Disputed =>
+        logs.Diary.All(Note.CheckedBase).Select(note => logs.Roster.Find(note.Key)).OfType<JudgedSeal>()
             .Where(each => Find(each.Id)!.Verdict == Verdict.False);
 
     /// <summary>Returns true if a base is false or has no key, so that newcomers need another.</summary>
-    public bool IsDisputed(Decision sealedBase) => Find(sealedBase.Id) is { Verdict: not Verdict.True };
+    public bool IsDisputed(JudgedSeal sealedBase) => Find(sealedBase.Id) is { Verdict: not Verdict.True };
 
     /// <summary>Returns true if the chapter lacks the key of a base.</summary>
-    public bool HasNoKey(Decision sealedBase) => Find(sealedBase.Id) is { Verdict: Verdict.NoKey };
+    public bool HasNoKey(JudgedSeal sealedBase) => Find(sealedBase.Id) is { Verdict: Verdict.NoKey };
 
     /// <summary>Rises with each check.</summary>
     public int Version { get; private set; }
@@ -27,7 +27,7 @@ internal sealed class BaseChecker(GroupLogs logs, BaseLoader loader)
         {
             if (key is null && chapter.End is null) return;
             var own = key is null ? null : Compute(start, key);
-            bool isTrue = own?.File == ((DecisionDetail.Based)sealedBase.Detail!).File;
+            bool isTrue = own?.File == ((SealDetail.Based)sealedBase.Detail!).File;
             var verdict = own is null || !HasKeyPlace(sealedBase, chapter) ? Verdict.NoKey : isTrue ? Verdict.True : Verdict.False;
             Save(sealedBase.Id, new(verdict, key ?? [], own?.File ?? default, own?.Digest ?? default));
             Version++;
@@ -39,7 +39,7 @@ internal sealed class BaseChecker(GroupLogs logs, BaseLoader loader)
     }
 
     /// <summary>Returns this device's own state at a base, or null if it has not computed or kept that.</summary>
-    public Origin? OwnStateAt(Decision sealedBase) => Find(sealedBase.Id) is { } result && logs.Files.CountOf(result.File) > 0
+    public Origin? OwnStateAt(JudgedSeal sealedBase) => Find(sealedBase.Id) is { } result && logs.Files.CountOf(result.File) > 0
         ? new(logs.Roster.ChapterAt(sealedBase.Number).Id, result.File, result.Digest, result.Key, Seal: default)
         : null;
 
@@ -68,12 +68,12 @@ internal sealed class BaseChecker(GroupLogs logs, BaseLoader loader)
     }
 
     // After a fork, the device may have compared with the key of a branch that a takeover has undone. A liar can name a place that arrives later.
-    private bool NeedsCheck(Decision sealedBase, Chapter chapter, byte[]? key) =>
+    private bool NeedsCheck(JudgedSeal sealedBase, Chapter chapter, byte[]? key) =>
         Find(sealedBase.Id) is not { } result || !result.Key.AsSpan().SequenceEqual(key)
         || (result.Verdict == Verdict.NoKey && key is not null && HasKeyPlace(sealedBase, chapter));
 
     // With the same blocks, an honest author has found the same key.
-    private bool HasKeyPlace(Decision sealedBase, Chapter chapter) => logs.Chapters.Reaches(chapter, ((DecisionDetail.Based)sealedBase.Detail!).KeyPlace);
+    private bool HasKeyPlace(JudgedSeal sealedBase, Chapter chapter) => logs.Chapters.Reaches(chapter, ((SealDetail.Based)sealedBase.Detail!).KeyPlace);
 
     private Result? Find(ContentHash seal)
     {

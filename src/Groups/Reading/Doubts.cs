@@ -50,7 +50,7 @@ internal sealed class Doubts
     /// <param name="from">The number of its first own seal.</param>
     public void OnOtherBranch(Roster other, int from)
     {
-        Decision[] removals = [.. other.Line.Skip(from).Where(IsChapterEndingRemoval)];
+        JudgedSeal[] removals = [.. other.Line.Skip(from).Where(IsChapterEndingRemoval)];
         if (!IsWatching || removals.Length == 0) return;
         HoldBackUntilTakeover();
         DoubtWithTheirNewcomers(RemovedOnlyOn(other, removals.Where(IsAuthorizedTake)), from);
@@ -59,7 +59,7 @@ internal sealed class Doubts
     /// <summary>Ends the doubts that a former owner's line may have caused, once a new device has reached the line that it waits for.</summary>
     /// <param name="left">The line that the device has left. Its strikes and authorized takes still count.</param>
     /// <param name="own">The seals that only that line has.</param>
-    public void OnPinReached(Roster left, Decision[] own)
+    public void OnPinReached(Roster left, JudgedSeal[] own)
     {
         bool isOfFormerOwner = own.Any(seal => seal.Kind == EntryKind.Takeover && Roster.PowerOf(seal.Author) < Right.Own);
         if (own.Length > 0 && !isOfFormerOwner) return;
@@ -68,7 +68,7 @@ internal sealed class Doubts
         End([.. Doubted.Except(kept).Select(suspect => suspect.Id)]);
     }
 
-    private void OnExtending(Decision seal)
+    private void OnExtending(JudgedSeal seal)
     {
         if (!IsWatching) return;
         var before = _stored.Counts;
@@ -81,13 +81,13 @@ internal sealed class Doubts
 
     /// <param name="old">The line that the device has left.</param>
     /// <param name="path">The seals that only the new line has.</param>
-    private void OnSwitched(Roster old, IReadOnlyList<Decision> path)
+    private void OnSwitched(Roster old, IReadOnlyList<JudgedSeal> path)
     {
         bool wasIn = _own.All.Any(key => old.FindReader(key.Signing.KeyId) is not null);
         if (!IsWatching && !wasIn) return;
         int parted = path[0].Number;
-        Decision[] unsealed = [.. UnsealedRemovalsAt(old).ExceptBy(path.Select(seal => seal.Request), removal => removal.Request)];
-        Decision[] undone = [.. old.Line.Skip(parted), .. unsealed];
+        JudgedSeal[] unsealed = [.. UnsealedRemovalsAt(old).ExceptBy(path.Select(seal => seal.Request), removal => removal.Request)];
+        JudgedSeal[] undone = [.. old.Line.Skip(parted), .. unsealed];
         bool isInFork = parted > Roster.Reigns[^1].Number && old.Line[parted].Kind != EntryKind.Takeover;
 
         if (isInFork && undone.Any(IsChapterEndingRemoval)) HoldBackUntilTakeover();
@@ -110,7 +110,7 @@ internal sealed class Doubts
     private bool KnowsRemovalInFork => _logs.Diary.Find(Note.RemovalInFork) is { } note && ContentHash.FromDigest(note.Span) == Roster.Reigns[^1].Id;
 
     /// <summary>Another line's <c>take</c> counts only if its author has the right here. With a hostile sealer, a former owner can write any there.</summary>
-    private bool IsAuthorizedTake(Decision removal) =>
+    private bool IsAuthorizedTake(JudgedSeal removal) =>
         removal.Kind == EntryKind.Take
         && removal.Rights.All(change => Authority.WhyNot(Roster, removal.Author, Roster.RightOf(change.Person)) is null);
 
@@ -124,12 +124,12 @@ internal sealed class Doubts
     }
 
     /// <summary>A strike outlasts the removal of its author or its person, because a stolen device could void it by making that person leave.</summary>
-    private void KeepStrikesVoidedBy(Decision removal)
+    private void KeepStrikesVoidedBy(JudgedSeal removal)
     {
         var leaving = DeparturesOf(removal).ToHashSet();
         foreach (var asked in UnsealedRemovalsAt(Roster).Where(asked => asked.Request != removal.Request))
         {
-            if (asked.Detail is not DecisionDetail.Struck strike) continue;
+            if (asked.Detail is not SealDetail.Struck strike) continue;
             if (!leaving.Overlaps([new(asked.Author), new(strike.Person)])) continue;
             _stored.Strikes.Add(strike);
             _stored.Doubted.UnionWith(DeparturesOf(asked).Except(leaving));
@@ -137,12 +137,12 @@ internal sealed class Doubts
     }
 
     /// <summary>A device whose strike this line lacks is doubted whenever it is admitted again.</summary>
-    private IEnumerable<Suspect> StruckDevicesAdmittedBy(Decision seal) => seal.Admitted
+    private IEnumerable<Suspect> StruckDevicesAdmittedBy(JudgedSeal seal) => seal.Admitted
         .Where(reader => reader.Kind == ReaderKind.Device && _stored.Strikes.Contains(new(reader.Person, reader.Key)))
         .Select(reader => new Suspect(reader.Key));
 
     /// <summary>A newcomer is doubted if her sponsor is doubted or being removed, because she may be that sponsor. Any other sponsor clears her past.</summary>
-    private void DoubtNewcomersOfSuspects(Decision seal)
+    private void DoubtNewcomersOfSuspects(JudgedSeal seal)
     {
         Suspect[] arrivals = [.. ArrivalsOf(seal)];
         if (arrivals.Length == 0) return;
@@ -153,7 +153,7 @@ internal sealed class Doubts
     }
 
     /// <summary>A doubt ends when its subject is removed, or its link is used up. The device remembers the subject, in case another line has her.</summary>
-    private void EndDoubtsOfThoseWhoLeave(Decision seal)
+    private void EndDoubtsOfThoseWhoLeave(JudgedSeal seal)
     {
         foreach (var suspect in DeparturesOf(seal).Concat(seal.Spent.Select(link => new Suspect(link))))
         {
@@ -162,15 +162,15 @@ internal sealed class Doubts
     }
 
     /// <summary>A device remembers each removal and strike of a line that it leaves, also an unsealed one that the new line has voided.</summary>
-    private void RememberRemovalsOf(Roster old, Decision[] unsealed)
+    private void RememberRemovalsOf(Roster old, JudgedSeal[] unsealed)
     {
         _stored.Gone.UnionWith(old.Line.SelectMany(seal => ExcludedBy(seal, old)).Where(suspect => !suspect.IsIn(old)));
         _stored.Gone.UnionWith(unsealed.SelectMany(removal => ExcludedBy(removal, old)).Except(BeingRemoved));
-        _stored.Strikes.UnionWith(old.Line.Concat(unsealed).Select(seal => seal.Detail).OfType<DecisionDetail.Struck>());
+        _stored.Strikes.UnionWith(old.Line.Concat(unsealed).Select(seal => seal.Detail).OfType<SealDetail.Struck>());
     }
 
     /// <summary>Each remembered suspect whom the new line has is doubted, with those whom a suspect has brought in on that line alone.</summary>
-    private void DoubtThoseWhoAreBack(Roster old, IReadOnlyList<Decision> path)
+    private void DoubtThoseWhoAreBack(Roster old, IReadOnlyList<JudgedSeal> path)
     {
         HashSet<Suspect> suspects = [.. _stored.Gone, .. Doubted, .. path.SelectMany(StruckDevicesAdmittedBy)];
         foreach (var seal in path)
@@ -183,7 +183,7 @@ internal sealed class Doubts
     }
 
     /// <summary>A reader who joined and was removed on the old line alone is doubted, if her welcome opens a chapter that goes on in the new line.</summary>
-    private void DoubtReadersWithThePresentKey(Roster old, Decision[] undone, int parted)
+    private void DoubtReadersWithThePresentKey(Roster old, JudgedSeal[] undone, int parted)
     {
         if (Roster.Present.Start >= parted) return;
         var removed = undone.Where(seal => seal.IsRemoval).SelectMany(removal => removal.Removed).Select(key => old.FindReader(key)!);
@@ -198,7 +198,7 @@ internal sealed class Doubts
     private IEnumerable<Suspect> BeingRemoved => _logs.Requests.Removals.SelectMany(DeparturesOf);
 
     // Those whom these removals keep out of another line. Removals that this line has too are left out.
-    private HashSet<Suspect> RemovedOnlyOn(Roster other, IEnumerable<Decision> removals)
+    private HashSet<Suspect> RemovedOnlyOn(Roster other, IEnumerable<JudgedSeal> removals)
     {
         var missing = removals.ExceptBy(Roster.Line.Select(seal => seal.Request), removal => removal.Request);
         return [.. missing.SelectMany(removal => ExcludedBy(removal, other)).Where(suspect => !suspect.IsIn(other))];
@@ -214,13 +214,13 @@ internal sealed class Doubts
     }
 
     // Each removal that waits for a seal, as if it were the line's next one.
-    private IEnumerable<Decision> UnsealedRemovalsAt(Roster line) => _logs.Requests.List.Entries
+    private IEnumerable<JudgedSeal> UnsealedRemovalsAt(Roster line) => _logs.Requests.List.Entries
         .Where(entry => entry.Body is Removal)
-        .Select(entry => RosterJudge.Judge(line, entry, time: 0).Decision)
-        .OfType<Decision>()
+        .Select(entry => RosterJudge.Judge(line, entry, time: 0).JudgedSeal)
+        .OfType<JudgedSeal>()
         .Select(removal => removal with { Number = line.Line.Count });
 
-    private static bool IsChapterEndingRemoval(Decision seal) => seal is { IsRemoval: true, EndsChapter: true };
+    private static bool IsChapterEndingRemoval(JudgedSeal seal) => seal is { IsRemoval: true, EndsChapter: true };
 
     private static int FirstWelcomedChapter(Reader reader, Roster line) => line.ChapterAt(reader.In).Index - ChapterClaims.SeedsOwedTo(line, reader) + 1;
 }

@@ -27,7 +27,7 @@ internal sealed record Origin(ContentHash Chapter, ContentHash File, ContentHash
 
     /// <summary>Returns true if the state rests on a loaded base that a member contests.</summary>
     public bool IsContestedIn(Roster line) =>
-        line.Find(Seal) is { } loaded && line.Contests.Any(contest => ((DecisionDetail.Contested)contest.Detail!).BaseNumber == loaded.Number);
+        line.Find(Seal) is { } loaded && line.Contests.Any(contest => ((SealDetail.Contested)contest.Detail!).BaseNumber == loaded.Number);
 
     public void Save(Diary diary) =>
         diary.Put(Note.OriginFile, default, new FieldWriter().Hash(Chapter).Hash(File).Hash(Digest).Bytes(Key).Hash(Seal).ToArray());

@@ -13,7 +13,7 @@ internal sealed class StoredDoubts
         foreach (var (_, part) in diary.All(Note.Suspects)) stored.Fixed(part.Span);
         var reader = new FieldReader(stored.ToArray());
         foreach (var set in new[] { Doubted, Gone }) set.UnionWith(reader.List(() => new Suspect(reader.KeyId(), reader.Flag())));
-        Strikes.UnionWith(reader.List(() => new DecisionDetail.Struck(reader.KeyId(), reader.KeyId())));
+        Strikes.UnionWith(reader.List(() => new SealDetail.Struck(reader.KeyId(), reader.KeyId())));
     }
 
     public bool Exists => _diary.Has(Note.Suspects);
@@ -25,7 +25,7 @@ internal sealed class StoredDoubts
     public HashSet<Suspect> Gone { get; } = [];
 
     /// <summary>The strikes that the line may lack. They never expire, because the card of a struck device does not either.</summary>
-    public HashSet<DecisionDetail.Struck> Strikes { get; } = [];
+    public HashSet<SealDetail.Struck> Strikes { get; } = [];
 
     public (int, int, int) Counts => (Doubted.Count, Gone.Count, Strikes.Count);
 

@@ -16,7 +16,7 @@ internal readonly record struct Suspect(KeyId Key, bool AsOwner = false)
     }
 
     /// <summary>The readers, people and owners that a seal brings in.</summary>
-    public static IEnumerable<Suspect> ArrivalsOf(Decision seal) =>
+    public static IEnumerable<Suspect> ArrivalsOf(JudgedSeal seal) =>
     [
         .. seal.Admitted.Select(reader => new Suspect(reader.Key)),
         .. seal.Rights.Where(change => change.Before == Right.None).Select(change => new Suspect(change.Person)),
@@ -24,7 +24,7 @@ internal readonly record struct Suspect(KeyId Key, bool AsOwner = false)
     ];
 
     /// <summary>The readers, people and owners that a seal takes out.</summary>
-    public static IEnumerable<Suspect> DeparturesOf(Decision seal) =>
+    public static IEnumerable<Suspect> DeparturesOf(JudgedSeal seal) =>
     [
         .. seal.Removed.Select(key => new Suspect(key)),
         .. seal.Rights.Where(change => change.After == Right.None).Select(change => new Suspect(change.Person)),
@@ -32,7 +32,7 @@ internal readonly record struct Suspect(KeyId Key, bool AsOwner = false)
     ];
 
     /// <summary>The keys by whose authority a seal brings somebody in: the link of a join, or else the author and the author's person as an owner.</summary>
-    public static Suspect[] SponsorsOf(Decision seal, Roster roster)
+    public static Suspect[] SponsorsOf(JudgedSeal seal, Roster roster)
     {
         if (seal.Kind == EntryKind.Join) return [new(seal.Links[0])];
         var person = roster.FindReader(seal.Author)?.Person ?? seal.Author;
@@ -41,10 +41,10 @@ internal readonly record struct Suspect(KeyId Key, bool AsOwner = false)
 
     /// <summary>The departures of a removal, and every earlier link of its people.</summary>
     /// <remarks>A removal does not list the links that had run out before it. On another line, they can be open.</remarks>
-    public static IEnumerable<Suspect> ExcludedBy(Decision seal, Roster line)
+    public static IEnumerable<Suspect> ExcludedBy(JudgedSeal seal, Roster line)
     {
         if (!seal.IsRemoval) return [];
-        var people = seal.Detail is DecisionDetail.Struck strike ? [strike.Person] : seal.Rights.Select(change => change.Person);
+        var people = seal.Detail is SealDetail.Struck strike ? [strike.Person] : seal.Rights.Select(change => change.Person);
         var links = people.SelectMany(person => line.FindMember(person)!.KnownLinks).Where(link => link.In < seal.Number);
         return DeparturesOf(seal).Concat(links.Select(link => new Suspect(link.Key)));
     }

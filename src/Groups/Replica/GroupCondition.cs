@@ -93,7 +93,7 @@ internal sealed record GroupCondition
 
         // A misled device contests the true base, and may load that later. A restored one may load a false base that it has contested.
         var standing = roster.Contests.Where(contest => parts.Own.Find(contest.Author) is null || !parts.Loader.IsOwnContestWithdrawn);
-        var contests = standing.Select(contest => (DecisionDetail.Contested)contest.Detail!).Where(contest => contest.BaseNumber == loaded?.Number);
+        var contests = standing.Select(contest => (SealDetail.Contested)contest.Detail!).Where(contest => contest.BaseNumber == loaded?.Number);
         KeyId[] contestedBy = [.. contests.Select(contest => contest.Person).Distinct()];
         return new()
         {

@@ -90,9 +90,9 @@ internal sealed class GroupReplica : IOutbox
     {
         var entry = GroupCreate.TryRead(create.Payload);
         var ruling = entry is null ? Ruling.No("the group's first entry is malformed") : RosterJudge.JudgeCreate(create.Hash, entry);
-        if (ruling.Decision is not null && store.Logs.Count == 0 && !entry!.IsSigned) ruling = GroupLogs.BadSignature;
+        if (ruling.JudgedSeal is not null && store.Logs.Count == 0 && !entry!.IsSigned) ruling = GroupLogs.BadSignature;
         why = ruling.Why;
-        if (ruling.Decision is not { } founding) return null;
+        if (ruling.JudgedSeal is not { } founding) return null;
 
         var (roster, saved) = (new RosterLog(store, entry!, founding), snapshot is null ? null : new GroupSnapshot(snapshot));
         if (saved?.TryRestoreRoster(roster) == false) (roster, saved) = (new(store, entry!, founding), null);

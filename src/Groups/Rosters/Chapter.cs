@@ -5,7 +5,7 @@ namespace Hhs.Groups;
 /// <param name="start">The seal that began it.</param>
 /// <param name="sealer">The key that seals it.</param>
 /// <param name="format">The format of its transactions and bases.</param>
-internal sealed class Chapter(int index, Decision start, KeyId sealer, int format)
+internal sealed class Chapter(int index, JudgedSeal start, KeyId sealer, int format)
 {
     public ContentHash Id => start.Id;
 
@@ -19,13 +19,13 @@ internal sealed class Chapter(int index, Decision start, KeyId sealer, int forma
     public int Format => format;
 
     /// <summary>The roster seal that ended it, or null for the present chapter.</summary>
-    public Decision? End { get; set; }
+    public JudgedSeal? End { get; set; }
 
     /// <summary>Its last seal, once it has ended.</summary>
     public ChapterPlace? Last => End?.Ending;
 
     /// <summary>The bases that were sealed during it. They describe the state at its beginning.</summary>
-    public List<Decision> Bases { get; } = [];
+    public List<JudgedSeal> Bases { get; } = [];
 
     public bool Contains(int seal) => seal >= Start && seal < (End?.Number ?? int.MaxValue);
 }

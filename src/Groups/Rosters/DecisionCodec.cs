@@ -1,12 +1,12 @@
 using Hhs.Model.Types.Sealed;
-using static Hhs.Groups.DecisionDetail;
+using static Hhs.Groups.SealDetail;
 
 namespace Hhs.Groups;
 
 /// <summary>Writes decisions into the local snapshot, so that a start reads no card and hashes no seal.</summary>
 internal static class DecisionCodec
 {
-    public static void Write(FieldWriter writer, Decision decision)
+    public static void Write(FieldWriter writer, JudgedSeal decision)
     {
         writer.Hash(decision.Request).Byte((int)decision.Kind).KeyId(decision.Author).Long(decision.Time).Hash(decision.Id);
         writer.List(decision.Rights, change => writer.KeyId(change.Person).Byte((int)change.Before).Byte((int)change.After));
@@ -25,7 +25,7 @@ internal static class DecisionCodec
         };
     }
 
-    public static Decision Read(FieldReader reader, int number)
+    public static JudgedSeal Read(FieldReader reader, int number)
     {
         var (request, kind, author, time, id) = (reader.Hash(), (EntryKind)reader.Byte(), reader.KeyId(), reader.Long(), reader.Hash());
         var rights = reader.List(() => new RightChange(reader.KeyId(), (Right)reader.Byte(), (Right)reader.Byte()));
@@ -47,7 +47,7 @@ internal static class DecisionCodec
         };
     }
 
-    private static DecisionDetail? ReadDetail(FieldReader reader, EntryKind kind) => kind switch
+    private static SealDetail? ReadDetail(FieldReader reader, EntryKind kind) => kind switch
     {
         EntryKind.Create or EntryKind.Takeover => new Reign(reader.KeyId(), reader.Long(), reader.Flag()),
         EntryKind.Open => new Opened(LinkTerms.Read(reader)),

@@ -6,7 +6,7 @@ namespace Hhs.Groups;
 /// <summary>The rules of the requests that bring readers in or raise a right. Each gets a decision without effects, and fills it in.</summary>
 internal static class GrantRules
 {
-    public static Ruling Give(Roster roster, Request.Give give, Decision empty)
+    public static Ruling Give(Roster roster, Request.Give give, JudgedSeal empty)
     {
         var held = roster.RightOf(give.Person);
         if (Authority.WhyNot(roster, empty.Author, give.Right) is { } why) return why;
@@ -17,7 +17,7 @@ internal static class GrantRules
         return Admit(roster, empty with { Rights = [new(give.Person, held, give.Right)], Links = give.Links }, give.Cards);
     }
 
-    public static Ruling Card(Roster roster, Request.Card request, Decision empty)
+    public static Ruling Card(Roster roster, Request.Card request, JudgedSeal empty)
     {
         var card = request.Admission.Card;
         if (roster.FindMember(card.Person.KeyId) is not { Right: > Right.None } member) return No("the card's person is no member");
@@ -30,7 +30,7 @@ internal static class GrantRules
         return Admit(roster, empty, request.Admissions);
     }
 
-    public static Ruling Open(Roster roster, Request.Open open, Decision empty)
+    public static Ruling Open(Roster roster, Request.Open open, JudgedSeal empty)
     {
         var key = open.Link.KeyId;
         if (Authority.WhyNot(roster, empty.Author, open.Terms.Right) is { } why) return why;
@@ -38,10 +38,10 @@ internal static class GrantRules
         if (!BoxKeyRules.AreUsable(open.Boxes.Span)) return UnusableKeys;
         if (roster.ReaderCount >= GroupLimits.ReadersMax) return TooManyReaders;
         var link = new NewReader(key, ReaderKind.Link, roster.PersonOf(empty.Author), PointOf(open.Boxes));
-        return empty with { Admitted = [link], Detail = new DecisionDetail.Opened(open.Terms) };
+        return empty with { Admitted = [link], Detail = new SealDetail.Opened(open.Terms) };
     }
 
-    public static Ruling Join(Roster roster, Request.Join join, Decision empty)
+    public static Ruling Join(Roster roster, Request.Join join, JudgedSeal empty)
     {
         var card = join.Cards[0].Card;
         var member = roster.FindMember(card.Person.KeyId);
@@ -60,7 +60,7 @@ internal static class GrantRules
     }
 
     /// <summary>Adds the readers of one person's cards to a decision. Those that are in stay as they are.</summary>
-    public static Ruling Admit(Roster roster, Decision decision, Admission[] admissions)
+    public static Ruling Admit(Roster roster, JudgedSeal decision, Admission[] admissions)
     {
         List<NewReader> admitted = [];
         foreach (var (card, _) in admissions)

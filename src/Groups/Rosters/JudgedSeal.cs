@@ -8,7 +8,7 @@ namespace Hhs.Groups;
 /// <param name="Kind">The request's action.</param>
 /// <param name="Author">The key that signed the request.</param>
 /// <param name="Time">The seal's time, in seconds since 1970.</param>
-internal sealed record Decision(ContentHash Request, EntryKind Kind, KeyId Author, long Time)
+internal sealed record JudgedSeal(ContentHash Request, EntryKind Kind, KeyId Author, long Time)
 {
     /// <summary>The id of the seal.</summary>
     public ContentHash Id { get; init; }
@@ -30,7 +30,7 @@ internal sealed record Decision(ContentHash Request, EntryKind Kind, KeyId Autho
     public KeyId[] Links { get; init; } = [];
 
     /// <summary>The values that only one kind of request has.</summary>
-    public DecisionDetail? Detail { get; init; }
+    public SealDetail? Detail { get; init; }
 
     public bool EndsChapter { get; init; }
 
@@ -45,18 +45,18 @@ internal sealed record RightChange(KeyId Person, Right Before, Right After);
 /// <summary>A reader that a seal brings in. <c>Person</c> is her owner, or a link's opener. <c>Point</c> is her X25519 key.</summary>
 internal sealed record NewReader(KeyId Key, ReaderKind Kind, KeyId Person, ReadOnlyMemory<byte> Point);
 
-internal abstract record DecisionDetail
+internal abstract record SealDetail
 {
     /// <summary>The group's first entry, or a takeover.</summary>
-    public sealed record Reign(KeyId Sealer, long Term, bool IsRepair) : DecisionDetail;
+    public sealed record Reign(KeyId Sealer, long Term, bool IsRepair) : SealDetail;
 
-    public sealed record Opened(LinkTerms Terms) : DecisionDetail;
+    public sealed record Opened(LinkTerms Terms) : SealDetail;
 
-    public sealed record Struck(KeyId Person, KeyId Device) : DecisionDetail;
+    public sealed record Struck(KeyId Person, KeyId Device) : SealDetail;
 
-    public sealed record Based(ContentHash File, bool IsNow, ChapterPlace KeyPlace) : DecisionDetail;
+    public sealed record Based(ContentHash File, bool IsNow, ChapterPlace KeyPlace) : SealDetail;
 
-    public sealed record Contested(int BaseNumber, KeyId Person) : DecisionDetail;
+    public sealed record Contested(int BaseNumber, KeyId Person) : SealDetail;
 
-    public sealed record Formatted(int Format) : DecisionDetail;
+    public sealed record Formatted(int Format) : SealDetail;
 }

@@ -58,7 +58,7 @@ internal sealed class Member(KeyId id)
         return _lastAuthor.Author;
     }
 
-    public void Change(Right right, Decision decision)
+    public void Change(Right right, JudgedSeal decision)
     {
         if (Right == Right.None) (Admitted, Links) = (decision.Request, []);
         if (Right == Right.None) AdmittedAt = decision.Number;

@@ -6,7 +6,7 @@ namespace Hhs.Groups;
 /// <summary>The rules of the requests that take something away. Each gets a decision without effects, and fills it in.</summary>
 internal static class RemovalRules
 {
-    public static Ruling Take(Roster roster, Removal.Take take, Decision empty)
+    public static Ruling Take(Roster roster, Removal.Take take, JudgedSeal empty)
     {
         List<RightChange> changes = [];
         List<Reader> leaving = [];
@@ -29,7 +29,7 @@ internal static class RemovalRules
         return empty with { Rights = [.. changes], Removed = KeysOf(leaving), EndsChapter = true };
     }
 
-    public static Ruling Strike(Roster roster, Removal.Strike strike, Decision empty)
+    public static Ruling Strike(Roster roster, Removal.Strike strike, JudgedSeal empty)
     {
         if (roster.PowerOf(empty.Author) < Right.Read) return No("only a member removes a device");
         if (roster.FindMember(strike.Person.KeyId) is not { Right: > Right.None } member) return No("the device's person is no member");
@@ -40,10 +40,10 @@ internal static class RemovalRules
 
         // The device may have seen the secrets of her links.
         var removed = KeysOf([.. stays, .. member.KnownLinks]);
-        return empty with { Removed = removed, EndsChapter = removed.Length > 0, Detail = new DecisionDetail.Struck(member.Id, strike.Device) };
+        return empty with { Removed = removed, EndsChapter = removed.Length > 0, Detail = new SealDetail.Struck(member.Id, strike.Device) };
     }
 
-    public static Ruling Close(Roster roster, Removal.Close close, Decision empty)
+    public static Ruling Close(Roster roster, Removal.Close close, JudgedSeal empty)
     {
         if (Authority.WhyNot(roster, empty.Author, Right.Read) is { } why) return why;
         if (roster.FindReader(close.Link) is not { Kind: ReaderKind.Link, IsIn: true }) return No("the invitation is not open");
@@ -51,7 +51,7 @@ internal static class RemovalRules
     }
 
     /// <summary>Returns the keys that a removal which counts is about: its people with their devices, and the readers that it puts out.</summary>
-    public static IEnumerable<KeyId> SubjectsOf(Roster roster, Decision removal)
+    public static IEnumerable<KeyId> SubjectsOf(Roster roster, JudgedSeal removal)
     {
         var people = removal.Rights.Select(change => roster.FindMember(change.Person)!);
         return removal.Removed.Concat(people.SelectMany(member => member.Readers.Select(reader => reader.Key).Append(member.Id)));

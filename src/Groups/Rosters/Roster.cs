@@ -10,23 +10,23 @@ namespace Hhs.Groups;
 /// </remarks>
 internal sealed class Roster
 {
-    private readonly List<Decision> _line = [], _reigns = [], _bases = [], _contests = [];
+    private readonly List<JudgedSeal> _line = [], _reigns = [], _bases = [], _contests = [];
     private readonly List<Reader> _openLinks = [];
     private readonly ReaderStays _stays = new();
     private readonly List<Chapter> _chapters = [];
-    private readonly Dictionary<ContentHash, Decision> _byId = [];
+    private readonly Dictionary<ContentHash, JudgedSeal> _byId = [];
     private readonly Dictionary<KeyId, Member> _members = [];
     private readonly Dictionary<KeyId, Reader> _readers = [];
     private readonly HashSet<(KeyId Person, KeyId Device)> _struck = [];
     private readonly HashSet<(int Base, KeyId Author)> _contested = [];
 
     /// <summary>One decision for each seal, starting with the group's first entry.</summary>
-    public IReadOnlyList<Decision> Line => _line;
+    public IReadOnlyList<JudgedSeal> Line => _line;
 
-    public Decision Head => _line[^1];
+    public JudgedSeal Head => _line[^1];
 
     /// <summary>The group's first entry, and the takeovers.</summary>
-    public IReadOnlyList<Decision> Reigns => _reigns;
+    public IReadOnlyList<JudgedSeal> Reigns => _reigns;
 
     public KeyId Sealer => Present.Sealer;
 
@@ -37,12 +37,12 @@ internal sealed class Roster
 
     public Chapter Present => _chapters[^1];
 
-    public IReadOnlyList<Decision> Bases => _bases;
+    public IReadOnlyList<JudgedSeal> Bases => _bases;
 
     /// <summary>The newest base with <c>now</c>, or null.</summary>
-    public Decision? ForgottenAt { get; private set; }
+    public JudgedSeal? ForgottenAt { get; private set; }
 
-    public IReadOnlyList<Decision> Contests => _contests;
+    public IReadOnlyList<JudgedSeal> Contests => _contests;
 
     /// <summary>The people who have a right.</summary>
     public IEnumerable<Member> Members => _members.Values.Where(member => member.Right > Right.None);
@@ -57,7 +57,7 @@ internal sealed class Roster
     public int OwnerCount { get; private set; }
 
     /// <summary>Returns the seal with an id, or null if it is not in this line.</summary>
-    public Decision? Find(ContentHash seal) => _byId.GetValueOrDefault(seal);
+    public JudgedSeal? Find(ContentHash seal) => _byId.GetValueOrDefault(seal);
 
     public bool Has(ContentHash seal) => _byId.ContainsKey(seal);
 
@@ -128,7 +128,7 @@ internal sealed class Roster
     }
 
     /// <summary>Adds the next seal, which <see cref="RosterJudge"/> has accepted.</summary>
-    public void Apply(Decision decision)
+    public void Apply(JudgedSeal decision)
     {
         bool isByManager = decision.Kind == EntryKind.Card && PowerOf(decision.Author) >= Right.Manage;
         bool expels = Expels(decision);
@@ -146,16 +146,16 @@ internal sealed class Roster
     }
 
     // A person or device that leaves by its own choice needs no way back.
-    private bool Expels(Decision decision) => decision.Detail is DecisionDetail.Struck(_, var device)
+    private bool Expels(JudgedSeal decision) => decision.Detail is SealDetail.Struck(_, var device)
         ? device != decision.Author && decision.Removed.Contains(device)
         : decision.Rights.Any(change => change.After == Right.None && change.Person != PersonOf(decision.Author));
 
-    private void ExposeLinks(Decision removal)
+    private void ExposeLinks(JudgedSeal removal)
     {
         foreach (var link in _openLinks.Where(link => link is { Terms.IsForSeveral: true, IsExposed: false })) link.ExposedAt = removal.Number;
     }
 
-    private void ChangeRight(RightChange change, Decision decision)
+    private void ChangeRight(RightChange change, JudgedSeal decision)
     {
         if (!_members.TryGetValue(change.Person, out var member)) _members.Add(change.Person, member = new(change.Person));
         member.Change(change.After, decision);
@@ -163,7 +163,7 @@ internal sealed class Roster
         if (change.After == Right.Own) OwnerCount++;
     }
 
-    private Reader UseLink(Decision join)
+    private Reader UseLink(JudgedSeal join)
     {
         var link = _readers[join.Links[0]];
         if (--link.UsesLeft == 0) link.UsedUpAt = join.Number;
@@ -171,9 +171,9 @@ internal sealed class Roster
         return link;
     }
 
-    private void Admit(NewReader admitted, Decision decision, Reader? link)
+    private void Admit(NewReader admitted, JudgedSeal decision, Reader? link)
     {
-        var terms = (decision.Detail as DecisionDetail.Opened)?.Terms;
+        var terms = (decision.Detail as SealDetail.Opened)?.Terms;
         var reader = new Reader(admitted, decision.Number) { Earlier = FindReader(admitted.Key), Link = link, Terms = terms, UsesLeft = terms?.Uses ?? 0 };
         _readers[admitted.Key] = reader;
         _stays.Add(reader);
@@ -183,7 +183,7 @@ internal sealed class Roster
         if (terms is not null) _openLinks.Add(reader);
     }
 
-    private void PutOut(KeyId key, Decision decision)
+    private void PutOut(KeyId key, JudgedSeal decision)
     {
         var reader = _readers[key];
         _stays.End(reader, decision.Number);
@@ -191,36 +191,36 @@ internal sealed class Roster
         if (reader.Kind == ReaderKind.Link) _openLinks.Remove(reader);
     }
 
-    private void ApplyDetail(Decision decision)
+    private void ApplyDetail(JudgedSeal decision)
     {
         switch (decision.Detail)
         {
-            case DecisionDetail.Reign reign:
+            case SealDetail.Reign reign:
                 _reigns.Add(decision);
                 if (!reign.IsRepair) Term = (reign.Term, decision.Id);
                 break;
-            case DecisionDetail.Struck(var person, var device):
+            case SealDetail.Struck(var person, var device):
                 _struck.Add((person, device));
                 if (FindReader(device)?.Person != person || FindReader(device)!.Kind != ReaderKind.Device) _members[person].UnknownStrikes++;
                 break;
-            case DecisionDetail.Based { IsNow: var isNow }:
+            case SealDetail.Based { IsNow: var isNow }:
                 if (isNow) ForgottenAt = decision;
                 _bases.Add(decision);
                 Present.Bases.Add(decision);
                 break;
-            case DecisionDetail.Contested contest:
+            case SealDetail.Contested contest:
                 _contests.Add(decision);
                 _contested.Add((contest.BaseNumber, decision.Author));
                 break;
         }
     }
 
-    private void BeginChapter(Decision decision)
+    private void BeginChapter(JudgedSeal decision)
     {
         var ended = _chapters.LastOrDefault();
         ended?.End = decision;
-        var sealer = (decision.Detail as DecisionDetail.Reign)?.Sealer ?? ended!.Sealer;
-        int format = (decision.Detail as DecisionDetail.Formatted)?.Format ?? ended?.Format ?? FirstFormat;
+        var sealer = (decision.Detail as SealDetail.Reign)?.Sealer ?? ended!.Sealer;
+        int format = (decision.Detail as SealDetail.Formatted)?.Format ?? ended?.Format ?? FirstFormat;
         _chapters.Add(new(_chapters.Count, decision, sealer, format));
     }
 

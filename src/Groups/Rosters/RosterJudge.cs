@@ -16,11 +16,11 @@ internal static class RosterJudge
     {
         var create = (Request.Create)entry.Body;
         if (!create.Cards.Any(each => each.Card.Device?.KeyId == entry.Author)) return No("a group is founded by a device of its founder");
-        var founding = new Decision(entry.Id, EntryKind.Create, entry.Author, Time: 0)
+        var founding = new JudgedSeal(entry.Id, EntryKind.Create, entry.Author, Time: 0)
         {
             Id = group,
             Rights = [new(create.Cards[0].Card.Person.KeyId, Right.None, Right.Own)],
-            Detail = new DecisionDetail.Reign(create.Sealer, Term: 0, IsRepair: false),
+            Detail = new SealDetail.Reign(create.Sealer, Term: 0, IsRepair: false),
         };
         return GrantRules.Admit(new(), founding, create.Cards);
     }
@@ -37,7 +37,7 @@ internal static class RosterJudge
         }
 
         var ruling = JudgeValidity(roster, block.Request, seal.Time);
-        if (ruling.Decision is not { } decision) return ruling;
+        if (ruling.JudgedSeal is not { } decision) return ruling;
         if (seal.Ending?.ChapterId != (decision.EndsChapter ? roster.Present.Id : null)) return No("a seal names a last seal exactly if it ends that chapter");
         return decision with { Id = block.Id, Number = seal.Number, Ending = seal.Ending };
     }
@@ -55,7 +55,7 @@ internal static class RosterJudge
     private static Ruling JudgeValidity(Roster roster, GroupEntry request, long time)
     {
         var ruling = JudgeAction(roster, request.Body, new(request.Id, request.Body.Kind, request.Author, time));
-        if (ruling.Decision is not { EndsChapter: true } ending) return ruling;
+        if (ruling.JudgedSeal is not { EndsChapter: true } ending) return ruling;
 
         // A link that can admit nobody must not get the next key.
         var spent = roster.OpenLinks.Where(link => link.UsesLeft == 0 || time >= link.Terms!.Ends).Select(link => link.Key);
@@ -66,7 +66,7 @@ internal static class RosterJudge
     private static bool IsLasting(Roster roster, Request.Card card, KeyId author) =>
         author == card.Admission.Card.Person.KeyId && roster.FindMember(author) is { } member && roster.Line[member.AdmittedAt].Id == card.At;
 
-    private static Ruling JudgeAction(Roster roster, EntryBody body, Decision empty) => body switch
+    private static Ruling JudgeAction(Roster roster, EntryBody body, JudgedSeal empty) => body switch
     {
         Request.Card card when IsLasting(roster, card, empty.Author) => GrantRules.Card(roster, card, empty),
         Request request when IsStale(roster, request) => No("the request is from another chapter"),
@@ -84,31 +84,31 @@ internal static class RosterJudge
         _ => No("this is no request"),
     };
 
-    private static Ruling Base(Roster roster, Request.Base request, Decision empty)
+    private static Ruling Base(Roster roster, Request.Base request, JudgedSeal empty)
     {
         var power = roster.PowerOf(empty.Author);
         if (power < Right.Manage) return No("only a manager writes a base");
         if (request.IsNow && power < Right.Own) return No("only an owner lets the group forget at once");
         if (roster.Bases is [.., var newest] && newest.Number > roster.Find(request.At)!.Number) return No("another base was sealed meanwhile");
-        return empty with { Detail = new DecisionDetail.Based(request.File, request.IsNow, request.KeyPlace) };
+        return empty with { Detail = new SealDetail.Based(request.File, request.IsNow, request.KeyPlace) };
     }
 
-    private static Ruling Contest(Roster roster, Request.Contest contest, Decision empty)
+    private static Ruling Contest(Roster roster, Request.Contest contest, JudgedSeal empty)
     {
         if (roster.PowerOf(empty.Author) < Right.Read) return No("only a member contests a base");
         if (roster.Line.ElementAtOrDefault(contest.BaseNumber)?.Kind != EntryKind.Base) return No("there is no such base");
         if (contest.BaseNumber > roster.Find(contest.At)!.Number) return No("the contest is older than its base");
         if (roster.HasContest(contest.BaseNumber, empty.Author)) return No("this key has contested the base already");
-        return empty with { Detail = new DecisionDetail.Contested(contest.BaseNumber, roster.PersonOf(empty.Author)) };
+        return empty with { Detail = new SealDetail.Contested(contest.BaseNumber, roster.PersonOf(empty.Author)) };
     }
 
-    private static Ruling End(Roster roster, Request.End end, Decision empty)
+    private static Ruling End(Roster roster, Request.End end, JudgedSeal empty)
     {
         if (roster.PowerOf(empty.Author) < Right.Manage) return No("only a manager ends a chapter");
         if (end.Format < roster.Present.Format) return No("a group's format only rises");
 
         // Not even a takeover lowers it again, so a stolen device could stop the group for good.
         if (end.Format > roster.Present.Format && roster.RightOf(empty.Author) < Right.Own) return No("only an owner's recovery phrase raises the format");
-        return empty with { EndsChapter = true, Detail = new DecisionDetail.Formatted(end.Format) };
+        return empty with { EndsChapter = true, Detail = new SealDetail.Formatted(end.Format) };
     }
 }

@@ -13,7 +13,7 @@ internal sealed class RosterLog
     /// <param name="store">The group's logs.</param>
     /// <param name="create">The group's first entry.</param>
     /// <param name="founding">The decision about that entry.</param>
-    public RosterLog(IGroupStore store, GroupEntry create, Decision founding)
+    public RosterLog(IGroupStore store, GroupEntry create, JudgedSeal founding)
     {
         (_store, Create, Group) = (store, create, founding.Id);
         Roster.Apply(founding);
@@ -42,14 +42,14 @@ internal sealed class RosterLog
     }
 
     /// <summary>Returns the blocks of seals that this node once followed, in their order.</summary>
-    public IEnumerable<Block> BlocksOf(IEnumerable<Decision> seals)
+    public IEnumerable<Block> BlocksOf(IEnumerable<JudgedSeal> seals)
     {
         var wanted = seals.Select(seal => seal.Id).ToHashSet();
         var stored = Enumerable.Range(0, Records).TakeWhile(_ => wanted.Count > 0).Select(position => Block.ReadStored(Group, _store.Read(Name, position)));
         return [.. stored.Where(block => wanted.Remove(block.Id))];
     }
 
-    public void Append(Block block, Decision decision)
+    public void Append(Block block, JudgedSeal decision)
     {
         _store.Append(Name, block.Bytes);
         Apply(decision);
@@ -60,7 +60,7 @@ internal sealed class RosterLog
     public Block BlockAt(int number) => Block.ReadStored(Group, BytesAt(number));
 
     /// <summary>Returns a seal that is asked for often, such as the newest. The group's first entry gives null.</summary>
-    public GroupEntry? SealOf(Decision decision)
+    public GroupEntry? SealOf(JudgedSeal decision)
     {
         if (decision.Number == 0) return null;
         if (_seals.Count > SealsCached) _seals.Clear();
@@ -95,18 +95,18 @@ internal sealed class RosterLog
         return Records <= _store.CountOf(Name) && (Records == 0 || BlockAt(Roster.Head.Number).Id == Roster.Head.Id);
     }
 
-    private void LoadUntil(Predicate<Decision> isLast)
+    private void LoadUntil(Predicate<JudgedSeal> isLast)
     {
         while (Records < _store.CountOf(Name) && !isLast(Roster.Head))
         {
             var block = Block.ReadStored(Group, _store.Read(Name, Records));
             CutBefore(((LineSeal)block.Seal.Body).Number);
             var ruling = RosterJudge.JudgeBlock(Roster, block);
-            Apply(ruling.Decision ?? throw new InvalidDataException($"a stored seal of a group is invalid: {ruling.Why.Detail}"));
+            Apply(ruling.JudgedSeal ?? throw new InvalidDataException($"a stored seal of a group is invalid: {ruling.Why.Detail}"));
         }
     }
 
-    private void Apply(Decision decision)
+    private void Apply(JudgedSeal decision)
     {
         CutBefore(decision.Number);
         _positions.Add(Records++);

@@ -6,7 +6,7 @@ namespace Hhs.Groups;
 /// <summary>Decides whether a takeover is valid in its own line. <see cref="LineChooser"/> decides whether a node follows it.</summary>
 internal static class TakeoverRules
 {
-    public static Ruling Judge(Roster roster, Takeover takeover, Decision empty)
+    public static Ruling Judge(Roster roster, Takeover takeover, JudgedSeal empty)
     {
         if (!MayWrite(roster, empty.Author, takeover)) return No("a takeover needs an owner's recovery phrase, or her device and a fork");
         long step = takeover.Term - roster.Term.Number;
@@ -20,7 +20,7 @@ internal static class TakeoverRules
         {
             return Over($"a takeover raises the term by 1 to {GroupLimits.TermStepMax:N0}");
         }
-        return empty with { EndsChapter = true, Detail = new DecisionDetail.Reign(takeover.Sealer, takeover.Term, takeover.IsRepair) };
+        return empty with { EndsChapter = true, Detail = new SealDetail.Reign(takeover.Sealer, takeover.Term, takeover.IsRepair) };
     }
 
     /// <summary>Returns true if the author has the right to such a takeover at the end of a line.</summary>

@@ -39,7 +39,7 @@ internal sealed class GroupSealer(GroupLogs logs, OwnKeys own, GroupEnvironment 
     private void Seal(GroupEntry request)
     {
         long time = environment.Seconds();
-        if (RosterJudge.Judge(Roster, request, time).Decision is not { } decision)
+        if (RosterJudge.Judge(Roster, request, time).JudgedSeal is not { } decision)
         {
             logs.Requests.List.Remove(request.Id);
             return;
@@ -47,6 +47,6 @@ internal sealed class GroupSealer(GroupLogs logs, OwnKeys own, GroupEnvironment 
         var ending = decision.EndsChapter ? logs.Chapters.Of(Roster.Present).Tip : null;
         var seal = new RosterSeal(Roster.Head.Number + 1, Roster.Head.Id, time, ending, Roster.Reigns[^1].Id, request.Id);
         var block = Block.Of(GroupEntry.Sign(logs.Group, seal, own.Node), [request]);
-        logs.Extend(block, RosterJudge.JudgeBlock(Roster, block).Decision!);
+        logs.Extend(block, RosterJudge.JudgeBlock(Roster, block).JudgedSeal!);
     }
 }

@@ -8,7 +8,7 @@ internal sealed class SideLine(Roster start)
 {
     public Roster Roster => start;
 
-    public List<(Block Block, Decision Decision)> Path { get; } = [];
+    public List<(Block Block, JudgedSeal JudgedSeal)> Path { get; } = [];
 
     public long Bytes { get; private set; }
 
@@ -22,7 +22,7 @@ internal sealed class SideLine(Roster start)
     public Reject? TryAdd(Block block)
     {
         var ruling = RosterJudge.JudgeBlock(start, block);
-        if (ruling.Decision is not { } decision) return ruling.Why;
+        if (ruling.JudgedSeal is not { } decision) return ruling.Why;
         if (!block.IsSigned) return GroupLogs.BadSignature;
         start.Apply(decision);
         Path.Add((block, decision));
@@ -41,7 +41,7 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
     public Reject? TryExtend(Block block)
     {
         var ruling = RosterJudge.JudgeBlock(Roster, block);
-        if (ruling.Decision is not { } decision) return ruling.Why;
+        if (ruling.JudgedSeal is not { } decision) return ruling.Why;
         if (block.Seal.Body is Takeover && !Trusts(block.Seal)) return Ruling.No("this device doubts the owner of the takeover");
         if (!block.IsSigned) return GroupLogs.BadSignature;
         logs.Extend(block, decision);
@@ -61,7 +61,7 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
         foreach (var (block, _) in side.Path.Where(step => step.Block.Seal.Body is RosterSeal seal && seal.After == Roster.Head.Id)) TryExtend(block);
         var path = side.Path.SkipWhile(step => Roster.Has(step.Block.Id)).ToList();
         if (path.Count == 0 || !Roster.Has(((LineSeal)path[0].Block.Seal.Body).After)) return;
-        int common = path[0].Decision.Number - 1;
+        int common = path[0].JudgedSeal.Number - 1;
         bool isPinned = !joining.Accepts(Roster) && joining.Accepts(side.Roster);
         int winner = isPinned ? path.Count - 1 : path.FindLastIndex(step => Wins(step.Block, side.Roster, chapterSeal));
         if (winner >= 0 && !dropped.Declines(side.Roster))
@@ -78,16 +78,16 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
 
     private Roster Roster => logs.Roster;
 
-    private void Decline(Roster other, List<(Block Block, Decision Decision)> path)
+    private void Decline(Roster other, List<(Block Block, JudgedSeal JudgedSeal)> path)
     {
         path.ForEach(step => logs.Requests.AddDeclined(step.Block.Request));
         if (path[0].Block.Seal.Body is RosterSeal first && first.Number > Roster.Reigns[^1].Number && first.Number <= Roster.Head.Number)
             doubts.OnOtherBranch(other, first.Number);
     }
 
-    private void Follow(List<(Block Block, Decision Decision)> path, int winner, bool isExtension)
+    private void Follow(List<(Block Block, JudgedSeal JudgedSeal)> path, int winner, bool isExtension)
     {
-        if (isExtension) path[..(winner + 1)].ForEach(step => logs.Extend(step.Block, step.Decision));
+        if (isExtension) path[..(winner + 1)].ForEach(step => logs.Extend(step.Block, step.JudgedSeal));
         else logs.Switch(path[..(winner + 1)]);
         foreach (var (block, _) in path.Skip(winner + 1))
         {
@@ -105,7 +105,7 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
         if (before.Id == own.Id) return true;
 
         // Of two repairs of one reign, the sealer chooses one by sealing after it.
-        bool isRival = own.Detail is DecisionDetail.Reign { IsRepair: true } && Roster.Reigns[^2].Id == before.Id;
+        bool isRival = own.Detail is SealDetail.Reign { IsRepair: true } && Roster.Reigns[^2].Id == before.Id;
         bool isOwnSealed = own != Roster.Head || logs.Chapters.Of(Roster.Present).Count > 0;
         return isRival && !isOwnSealed && IsSealed(other, takeover.Number, chapterSeal);
     }
@@ -124,7 +124,7 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Jo
     private static bool IsSealed(Roster line, int takeover, GroupEntry? chapterSeal)
     {
         // A further repair counts, because its fork consists of seals that the sealer has made after this takeover.
-        if (line.Line.ElementAtOrDefault(takeover + 1) is { } next) return next.Detail is not DecisionDetail.Reign { IsRepair: false };
+        if (line.Line.ElementAtOrDefault(takeover + 1) is { } next) return next.Detail is not SealDetail.Reign { IsRepair: false };
         return chapterSeal is { Body: ChapterSeal seal } && seal.After.ChapterId == line.Head.Id && chapterSeal.Author == line.Sealer && chapterSeal.IsSigned;
     }
 

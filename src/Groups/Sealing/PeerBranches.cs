@@ -27,7 +27,7 @@ internal sealed class PeerBranches(GroupLogs logs, GroupReader reader, GroupEnvi
 
     private Roster Roster => logs.Roster;
 
-    private static ChapterPlace KeyPlaceOf(Decision sealedBase) => ((DecisionDetail.Based)sealedBase.Detail!).KeyPlace;
+    private static ChapterPlace KeyPlaceOf(JudgedSeal sealedBase) => ((SealDetail.Based)sealedBase.Detail!).KeyPlace;
 
     // A peer that has followed the chapter's end no longer shows the blocks that this end has cut off. The fork's proof still names them.
     private IEnumerable<Branch> CutOffBranches()

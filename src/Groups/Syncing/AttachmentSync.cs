@@ -96,7 +96,7 @@ internal sealed class AttachmentSync(
     {
         if (Roster.Bases is not [.., var newest] || relay.NamedSharedAt == newest.Id || logs.Diary.Has(Note.AttachmentsDue)) return;
         var chapter = Roster.ChapterAt(newest.Number);
-        if (newest.Detail is DecisionDetail.Based { IsNow: true } && !reader.IsCurrent) return;
+        if (newest.Detail is SealDetail.Based { IsNow: true } && !reader.IsCurrent) return;
         if (_shared.Base != newest.Id) _shared = (newest.Id, environment.Attachments?.FindShared() ?? []);
         relay.NamedSharedAt = newest.Id;
         Send(relay, chapter.Id, _shared.Files);

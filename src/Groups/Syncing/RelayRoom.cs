@@ -48,13 +48,13 @@ internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
 
     private Roster Roster => logs.Roster;
 
-    private Decision? NewestBase => Roster.Bases is [.., var newest] ? newest : null;
+    private JudgedSeal? NewestBase => Roster.Bases is [.., var newest] ? newest : null;
 
     private long BytesSinceBase =>
         Roster.Chapters.Skip(Roster.ChapterAt(NewestBase?.Number ?? 0).Index).Sum(chapter => logs.Chapters.Of(chapter).TransactionBytes);
 
     // The size that the next base can have at most.
-    private long Bytes => BytesSinceBase + (NewestBase?.Detail is DecisionDetail.Based { File: var file } ? logs.Files.BytesOf(file) : 0);
+    private long Bytes => BytesSinceBase + (NewestBase?.Detail is SealDetail.Based { File: var file } ? logs.Files.BytesOf(file) : 0);
 
     // The transactions of all chapters that the relay still has.
     private long StoredBytes =>
@@ -72,12 +72,12 @@ internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
 
     // Other bases must not stop an owner's erasure.
     private bool HasRoomForBase(Request.Base request) => Roster.Present.Bases.Count < BasesMax
-        || (request.IsNow && !Roster.Present.Bases.Exists(each => each.Detail is DecisionDetail.Based { IsNow: true }));
+        || (request.IsNow && !Roster.Present.Bases.Exists(each => each.Detail is SealDetail.Based { IsNow: true }));
 
     private bool HasRoomForPieceOf(Request.Base request)
     {
         // A true base is not larger than the group. The relay has deleted the previous one, so it cannot compare with that.
-        if (NewestBase?.Detail is DecisionDetail.Based { File: var newest } && newest == request.File)
+        if (NewestBase?.Detail is SealDetail.Based { File: var newest } && newest == request.File)
             return logs.Files.BytesOf(newest) < FullAt + StoredBytes + ReserveOf(Right.Own);
 
         // Honest managers ask for the same file. The owners have a place of their own, so that no manager stops an erasure.
@@ -89,7 +89,7 @@ internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
     // A true base is not larger than the previous one and the transactions since.
     private long PiecesMax()
     {
-        int pieces = NewestBase?.Detail is DecisionDetail.Based { File: var file } ? logs.Files.CountOf(file) : 1;
+        int pieces = NewestBase?.Detail is SealDetail.Based { File: var file } ? logs.Files.CountOf(file) : 1;
         return pieces + ((BytesSinceBase + GroupLimits.PieceBytes - 1) / GroupLimits.PieceBytes);
     }
 

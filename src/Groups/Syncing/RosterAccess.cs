@@ -7,7 +7,7 @@ namespace Hhs.Groups;
 internal sealed class RosterAccess(GroupLogs logs, PeerAccess access, GroupEnvironment environment)
 {
     /// <summary>Returns the last seal that a peer may get, or null if it may follow the roster.</summary>
-    public Decision? CutFor(GroupPeer peer)
+    public JudgedSeal? CutFor(GroupPeer peer)
     {
         if (access.IsTrusted(peer)) return null;
         int last = Math.Max(peer.Keys.Concat(peer.Passes).Max(EndOfStay), EndOfSealing(peer.Node));
@@ -37,14 +37,14 @@ internal sealed class RosterAccess(GroupLogs logs, PeerAccess access, GroupEnvir
 
     // A replaced sealer must learn that it has to stop.
     private int EndOfSealing(KeyId node) =>
-        Roster.Reigns.LastOrDefault(reign => ((DecisionDetail.Reign)reign.Detail!).Sealer == node) is { } own ? EndOf(own) : 0;
+        Roster.Reigns.LastOrDefault(reign => ((SealDetail.Reign)reign.Detail!).Sealer == node) is { } own ? EndOf(own) : 0;
 
     // A peer that has a seal has had the earlier ones too. If this line lacks that seal, it may also lack the peer's admission.
     private int OwedFor(GroupEntry? head)
     {
         if (head is null) return 0;
         if (Roster.Find(head.Id) is { } known) return head.IsSigned ? known.Number : 0;
-        if (head.Body is not RosterSeal seal || Roster.Find(seal.Reign) is not { Detail: DecisionDetail.Reign { Sealer: var sealer } } reign) return 0;
+        if (head.Body is not RosterSeal seal || Roster.Find(seal.Reign) is not { Detail: SealDetail.Reign { Sealer: var sealer } } reign) return 0;
         return head.Author == sealer && head.IsSigned ? EndOf(reign) : 0;
     }
 
@@ -52,7 +52,7 @@ internal sealed class RosterAccess(GroupLogs logs, PeerAccess access, GroupEnvir
     private int OwedForLost(GroupEntry? takeover) =>
         takeover is not null && !Roster.Has(takeover.Id) && Roster.PowerOf(takeover.Author) == Right.Own && takeover.IsSigned ? Roster.Reigns[^1].Number : 0;
 
-    private int EndOf(Decision reign) => Roster.Reigns.FirstOrDefault(later => later.Number > reign.Number)?.Number ?? All;
+    private int EndOf(JudgedSeal reign) => Roster.Reigns.FirstOrDefault(later => later.Number > reign.Number)?.Number ?? All;
 
     private const int All = int.MaxValue;
 }

@@ -8,9 +8,9 @@ internal sealed class Uploader(GroupLogs logs, PeerAccess access, GroupEnvironme
     private (ChapterPlace? From, ChapterPlace? To, byte[]? Message) _lastPush;
 
     /// <summary>Sends the next seals, up to the last one that the peer may get.</summary>
-    public void Answer(GroupPeer peer, GetRoster request, Decision last)
+    public void Answer(GroupPeer peer, GetRoster request, JudgedSeal last)
     {
-        int from = request.Known.Select(Roster.Find).OfType<Decision>().FirstOrDefault()?.Number ?? 0;
+        int from = request.Known.Select(Roster.Find).OfType<JudgedSeal>().FirstOrDefault()?.Number ?? 0;
         bool hasQuota = peer.MayServe(default, 0, Roster.Line.Count);
         var blocks = hasQuota ? Fitting(Enumerable.Range(from + 1, Math.Max(last.Number - from, 0)).Select(logs.RosterLog.BytesAt)) : [];
         peer.MayServe(default, blocks.Count, Roster.Line.Count);

@@ -51,10 +51,10 @@ internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, ChapterSeeds seeds
     private IEnumerable<T> OwnPending<T>() =>
         logs.Requests.List.Entries.Where(entry => entry.Author == own.Reader!.Key).Select(entry => entry.Body).OfType<T>();
 
-    private bool MayAnswer(Decision disputed)
+    private bool MayAnswer(JudgedSeal disputed)
     {
         // If this device was misled, its answer would bring erased items back, and keep all others from loading the owner's state.
-        bool isNow = disputed.Detail is DecisionDetail.Based { IsNow: true };
+        bool isNow = disputed.Detail is SealDetail.Based { IsNow: true };
         if (isNow && !bases.HasNoKey(disputed) && loader.Origin!.IsContestedIn(Roster)) return false;
 
         // One answer for each chapter is enough. Two managers who disagree would otherwise take turns for ever.
@@ -64,10 +64,10 @@ internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, ChapterSeeds seeds
     private KeyId PersonOf(KeyId author) => Roster.FindReader(author)?.Person ?? author;
 
     // A takeover, or a removal of a manager or of her device, suggests that the newest base or its welcomes may be false.
-    private bool EndsTrust(Decision decision) => decision.Detail switch
+    private bool EndsTrust(JudgedSeal decision) => decision.Detail switch
     {
-        DecisionDetail.Reign => true,
-        DecisionDetail.Struck(var person, _) => Roster.FindMember(person)!.At(decision.Number).Right >= Right.Manage,
+        SealDetail.Reign => true,
+        SealDetail.Struck(var person, _) => Roster.FindMember(person)!.At(decision.Number).Right >= Right.Manage,
         _ => decision.Rights.Any(change => change.Before >= Right.Manage),
     };
 }

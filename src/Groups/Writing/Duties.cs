@@ -58,7 +58,7 @@ internal sealed class Duties(
 
     private bool HasCausedNeed() => IsOwn(Roster.Line[Roster.Present.Start]) || IsOwn(Roster.Head);
 
-    private bool IsOwn(Decision decision) => decision.Author == own.Reader!.Key || decision.Author == own.Person;
+    private bool IsOwn(JudgedSeal decision) => decision.Author == own.Reader!.Key || decision.Author == own.Person;
 
     private void WriteKey()
     {

@@ -102,8 +102,7 @@ public abstract class GuardedObject : ReplicatedObject
 
     /// <summary>Returns the key id of an entry's author, as recorded by this object or by its container.</summary>
     /// <remarks>
-    /// Returns null if no author is recorded. Authors are recorded only in objects with permissions, in spaces (groups of objects with
-    /// transactions), and in encrypted objects.
+    /// Returns null if no author is recorded. Authors are recorded only in objects with permissions, in spaces, and in encrypted objects.
     /// </remarks>
     public string? AuthorOf(int entry) => Authority?.AuthorOf(entry) ?? Scope.Container?.AuthorOf(entry) ?? Scope.Authors?.Invoke(entry);
 

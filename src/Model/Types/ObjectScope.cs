@@ -108,7 +108,7 @@ public sealed class ObjectScope
 
     /// <summary>
     /// A function from an entry's number to its author, for objects whose payloads name no author.
-    /// An object in a space (a group of objects that transactions change together) gets this function from the space.
+    /// An object in a space gets this function from the space.
     /// </summary>
     internal Func<int, string?>? Authors { get; init; }
 

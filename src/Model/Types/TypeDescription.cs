@@ -69,7 +69,7 @@ public sealed class TypeDescription(string name, string title)
 /// <param name="Creator">The creator's key. Types that have their own permissions require it.</param>
 /// <param name="Authority">The permissions that the object's operations require. Null allows everyone to do everything.</param>
 /// <param name="ForOriginals">True if the TypeScript implementation must be able to read the object.</param>
-/// <param name="IsMember">True if the object is created inside a space (a group of objects that transactions change together).</param>
+/// <param name="IsMember">True if the object is created inside a space.</param>
 public sealed record NewObject(
     string Seed, Literal? Initial = null, PublicKey? Creator = null, AuthorityRules? Authority = null, bool ForOriginals = false, bool IsMember = false)
 {

@@ -222,7 +222,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     public IReplicatedLog<T> Log<T>(string name, bool isPrivate = false) where T : notnull => CreateLog<T>(name, null, isPrivate);
 
     /// <summary>
-    /// Opens or creates the space with the given name. A space is a group of objects that a transaction can change together.
+    /// Opens or creates the space with the given name. A space is a set of objects that a transaction can change together.
     /// The class <typeparamref name="T"/> declares those objects. Source: docs/reference/spaces.md.
     /// </summary>
     [RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
@@ -274,7 +274,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
         OpenNamedAsync<GrowSetHandle>(name, seed => GrowSetPayloads.Create(seed, []), isPrivate, cancel);
 
     /// <summary>
-    /// Opens or creates the space with the given name. A space is a group of objects that a transaction can change together.
+    /// Opens or creates the space with the given name. A space is a set of objects that a transaction can change together.
     /// A new space records this device as its creator.
     /// </summary>
     public Task<SpaceHandle> SpaceAsync(string name, CancellationToken cancel = default) =>

@@ -9,7 +9,7 @@ using static Hhs.Peer.Calls.PageCall;
 namespace Hhs.Peer.Calls;
 
 /// <summary>
-/// Handles the calls that a web page makes on a space, which is a group of objects that a transaction can change together.
+/// Handles the calls that a web page makes on a space, which is a set of objects that a transaction can change together.
 /// The calls cover the objects, the transactions and their outcomes.
 /// </summary>
 internal static class SpaceCalls

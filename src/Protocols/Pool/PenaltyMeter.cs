@@ -3,7 +3,7 @@ namespace Hhs.Protocols.Pool;
 /// <summary>Leaky bucket that counts a peer's penalty points. The points expire over time.</summary>
 /// <param name="max">The number of points at which the limit is reached.</param>
 /// <param name="forgivenPerMinute">The number of points that expire per minute, at even intervals.</param>
-internal sealed class ChargeMeter(int max, int forgivenPerMinute)
+internal sealed class PenaltyMeter(int max, int forgivenPerMinute)
 {
     private readonly TimeSpan _decayInterval = TimeSpan.FromMinutes(1) / forgivenPerMinute;
     private TimeSpan _lastDecayAt;

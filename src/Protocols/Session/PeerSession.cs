@@ -40,7 +40,7 @@ internal sealed class PeerSession : SecureLink
     private readonly MeshSettings _settings;
     private readonly MuxFrame.Hello _localHello;
     private readonly bool _hasDialled;
-    private readonly ChargeMeter _penalties;
+    private readonly PenaltyMeter _penalties;
     private readonly KeepAlive _keepAlive;
     private readonly FrameBundler _bundler = new();
     private bool _isFlushScheduled;

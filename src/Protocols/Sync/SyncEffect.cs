@@ -20,7 +20,7 @@ internal closed record SyncEffect
     /// <param name="Claim">The signed snapshot.</param>
     /// <param name="Ranges">The content of each requested range in that snapshot.</param>
     /// <param name="Own">The locally written entries that the snapshot contains.</param>
-    internal sealed record BaseMoved(StateClaim Claim, IReadOnlyList<SnapshotRange> Ranges, IReadOnlyList<ContentHash> Own) : SyncEffect;
+    internal sealed record BaseMoved(SignedSnapshot Claim, IReadOnlyList<SnapshotRange> Ranges, IReadOnlyList<ContentHash> Own) : SyncEffect;
 
     /// <summary>Cancels a timer.</summary>
     public sealed record CancelTimer(SyncTimer Timer) : SyncEffect;

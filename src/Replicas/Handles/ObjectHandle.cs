@@ -447,7 +447,7 @@ public sealed class ObjectHandle
 
     /// <summary>
     /// Finds the change in the history that contains an entry.
-    /// A change is a group of consecutive entries, and can grow as its author keeps writing.
+    /// A change is a set of consecutive entries, and can grow as its author keeps writing.
     /// The result ends at the given entry, so it matches what an earlier listing of the history showed.
     /// </summary>
     /// <param name="entry">The entry's hash, or its first 6 or more characters.</param>

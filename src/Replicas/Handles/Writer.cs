@@ -4,7 +4,7 @@ namespace Hhs.Actors.Node;
 /// Provides undo and redo for one user, and records that user's name as the author of the writes. Create one writer for each window or web session.
 /// </summary>
 /// <remarks>
-/// A step is a group of writes that are undone together. The writer remembers the latest 100 steps, with at most 100,000 entries in total.
+/// A step is a set of writes that are undone together. The writer remembers the latest 100 steps, with at most 100,000 entries in total.
 /// An undo preserves the later writes of other people.
 /// The class is thread-safe: steps, undos and redos run one at a time, in the order of the calls. Source: docs/data/history.md#undo.
 /// </remarks>

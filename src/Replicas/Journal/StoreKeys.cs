@@ -123,7 +123,7 @@ internal static class StoreKeys
     public const string AppliedDevices = "heard/";
 
     /// <summary>
-    /// The key of the setting that holds the first entries of the home object (the user's private list of devices and objects).
+    /// The key of the setting that holds the first entries of the home object.
     /// They are saved because they cannot be signed again without the recovery phrase.
     /// </summary>
     public const string Home = "home";

@@ -7,7 +7,7 @@ namespace Hhs.Actors.Node;
 internal sealed class LocalNames(IJournal journal, string prefix = StoreKeys.Name)
 {
     /// <summary>
-    /// Returns a second table of names, for spaces (groups of objects).
+    /// Returns a second table of names, for spaces.
     /// A node creates a space from a string called its seed, and SQL queries can use the seed as the space's name.
     /// The table is separate, because a seed can equal the ordinary name of another object.
     /// </summary>

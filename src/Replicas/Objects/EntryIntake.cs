@@ -10,7 +10,7 @@ internal delegate Task<IReadOnlyList<SignatureClaim>> VerifySignatures(IReadOnly
 
 /// <summary>Queue of received entries that await validation. It keeps their order, and validates entries that arrived together as one batch.</summary>
 /// <remarks>
-/// During a long sync, many small groups of entries arrive in quick succession. The queue combines them into batches.
+/// During a long sync, many small runs of entries arrive in quick succession. The queue combines them into batches.
 /// It has the signatures of one batch verified on other threads, or by the browser, while the object validates the previous batch.
 /// This is only an optimization: the object still makes every decision, and verifies any signature that was not verified ahead.
 /// A single change is validated without this step.
@@ -96,7 +96,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         }
     }
 
-    /// <summary>Empties the queue, and calls the failure callback of each group of entries that was still waiting.</summary>
+    /// <summary>Empties the queue, and calls the failure callback of each run of entries that was still waiting.</summary>
     public void End()
     {
         foreach (var offer in _verifying.SelectMany(batch => batch.Offers).Concat(_waiting)) offer.Fail?.Invoke();

@@ -5,7 +5,7 @@ namespace Hhs.Actors.Objects;
 
 /// <summary>
 /// Finds the internal objects that are left out of listings and counts.
-/// These are attachments, and home objects (a user's private list of devices and objects).
+/// These are attachments, and home objects.
 /// </summary>
 internal static class UnlistedObjects
 {

@@ -186,7 +186,7 @@ internal static partial class Parsers
         return
         [
             new PartMessage.Answer(1, proofs), .. Ranges.Select(range => new PartMessage.Ask(2, a, collection, range)), new PartMessage.AskChanges(3, a, collection, StateRange.All, Position.Of(a, b)),
-            new PartMessage.Claim(StateClaim.Make(head, Alice)), new PartMessage.Covered(4, 5), new PartMessage.Covers(6, a, [a, b]), new PartMessage.Decline(7, DeclineReason.TooLong),
+            new PartMessage.Claim(SignedSnapshot.Make(head, Alice)), new PartMessage.Covered(4, 5), new PartMessage.Covers(6, a, [a, b]), new PartMessage.Decline(7, DeclineReason.TooLong),
             new PartMessage.Follow(), new PartMessage.Stands(Position.Of(a, b)),
         ];
     }

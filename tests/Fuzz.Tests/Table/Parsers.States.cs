@@ -12,8 +12,8 @@ internal static partial class Parsers
     [
         new("state-head", ["StateHead.TryRead"], () => Vectors.Objects("collections", "object", "tips"), Json(literal =>
             StateHead.TryRead(literal, out var head, out var why) ? Reading.Taken(() => JsonText.Write(head.ToLiteral()), $"{head.Tips.Count}") : Reading.Refused(why))) { BytesPerByte = 200 },
-        new("state-claim", ["StateClaim.TryRead", "CapabilityType.TryReadKey"], () => Vectors.Objects("state", "publicKey"), Json(literal =>
-            StateClaim.TryRead(literal, out var claim, out var why) ? Reading.Taken(() => JsonText.Write(claim.ToLiteral())) : Reading.Refused(why))) { BytesPerByte = 200, Pace = 10_000 },
+        new("state-claim", ["SignedSnapshot.TryRead", "CapabilityType.TryReadKey"], () => Vectors.Objects("state", "publicKey"), Json(literal =>
+            SignedSnapshot.TryRead(literal, out var claim, out var why) ? Reading.Taken(() => JsonText.Write(claim.ToLiteral())) : Reading.Refused(why))) { BytesPerByte = 200, Pace = 10_000 },
         new("state-range", ["StateRange.TryTake"], () => Ranges.Select(range => Bytes(range.WriteTo)), bytes =>
         {
             ReadOnlyMemory<byte> from = bytes;

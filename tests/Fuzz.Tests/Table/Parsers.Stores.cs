@@ -109,7 +109,7 @@ internal static partial class Parsers
         var state = ObjectState.Of(replica.Replica.Object!, replica.Log.FrontierVersion);
         var journal = new MemoryJournal();
         StateItem[] items = [new("a"u8.ToArray(), "1"u8.ToArray()), new("b"u8.ToArray(), "[2]"u8.ToArray())];
-        new StoredPart(journal, PartId.Value).ReplaceBase(new(Entry.Make(replica.PayloadOf(replica.Replica.Id), Position.Empty), StateClaim.Make(state.Head, Alice),
+        new StoredPart(journal, PartId.Value).ReplaceBase(new(Entry.Make(replica.PayloadOf(replica.Replica.Id), Position.Empty), SignedSnapshot.Make(state.Head, Alice),
             [new SnapshotRange(StateNames.Fields, StateRange.All, items, 0, 2)], DateTimeOffset.UnixEpoch, "all") { Rules = "newest" });
         journal.TryGetSetting(StoreKeys.PartBase + PartId.Value, out var packed);
         var head = packed.Span;

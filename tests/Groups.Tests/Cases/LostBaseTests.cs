@@ -118,7 +118,7 @@ public sealed class LostBaseTests
     {
         var (logs, line) = (sealer.Replica.Parts.Logs, member.Replica.RosterLog);
         foreach (var block in line.BlocksOf(line.Roster.Line.Skip(logs.Roster.Line.Count)))
-            logs.Extend(block, RosterJudge.JudgeBlock(logs.Roster, block).Decision!);
+            logs.Extend(block, RosterJudge.JudgeBlock(logs.Roster, block).JudgedSeal!);
         var chapter = logs.Roster.Present.Id;
         Add(new ChapterEntry.Transaction(chapter, chapter, Salt: default, new byte[UnreadableBytes]), member);
         if (endedBy is not null) Add(new Request.End(logs.Roster.Head.Id, GroupLimits.Format), endedBy);

@@ -202,5 +202,5 @@ public sealed class StaleOwnerTests
         TestNetwork.RequireDone(owner.TakeOver(sealer));
     }
 
-    private static IReadOnlyList<GroupTrouble> TroublesOf(TestNetwork network, TestNode node) => GroupDescription.StatusOf(node.Replica, network.UtcNow).Troubles;
+    private static IReadOnlyList<GroupTrouble> TroublesOf(TestNetwork network, TestNode node) => GroupTroubles.StatusOf(node.Replica, network.UtcNow).Troubles;
 }

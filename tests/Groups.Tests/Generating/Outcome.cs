@@ -61,7 +61,7 @@ internal sealed class Outcome(World world, Action sync)
     }
 
     // A takeover can undo the key of an honest base. Its state is still true, so it needs no warning.
-    private bool FindsFalse(TestNode witness, Decision sealedBase)
+    private bool FindsFalse(TestNode witness, JudgedSeal sealedBase)
     {
         var bases = witness.Replica.Parts.Bases;
         return bases.IsDisputed(sealedBase) && (!bases.HasNoKey(sealedBase) || world.Archive.Untrusted.Contains(sealedBase.Request));

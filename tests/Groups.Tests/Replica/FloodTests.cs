@@ -113,7 +113,7 @@ public sealed class FloodTests
             var request = GroupEntry.Sign(Group, new Request.Base(head.Id, place, IsNow: false, default, new ContentHash[GroupLimits.PiecesMax]), key);
             var seal = new RosterSeal(head.Number + 1, head.Id, head.Time, null, logs.Roster.Reigns[^1].Id, request.Id);
             var block = Block.Of(GroupEntry.Sign(Group, seal, key), [request]);
-            logs.Extend(block, RosterJudge.JudgeBlock(logs.Roster, block).Decision!);
+            logs.Extend(block, RosterJudge.JudgeBlock(logs.Roster, block).JudgedSeal!);
         }
     }
 

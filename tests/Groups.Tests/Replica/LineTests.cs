@@ -393,7 +393,7 @@ public sealed class LineTests
         var roster = owner.Roster;
         var takeover = new Takeover(roster.Line.Count, roster.Head.Id, 0, new(roster.Present.Id, 99, roster.Head.Request), Relay.Key, term, null);
         var block = Block.Of(Sign(owner, takeover), []);
-        owner.Replica.Parts.Logs.Extend(block, RosterJudge.JudgeBlock(roster, block).Decision!);
+        owner.Replica.Parts.Logs.Extend(block, RosterJudge.JudgeBlock(roster, block).JudgedSeal!);
         owner.Advance();
         _network.Settle();
     }

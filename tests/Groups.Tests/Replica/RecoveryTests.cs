@@ -112,12 +112,12 @@ public sealed class RecoveryTests
         laptop.Replica.Parts.Joining.KeepCard(laptop.Cards[0], bob.Person!.Phrase, groupSecret: null);
         var card = GroupEntry.ReadStored(Ann.Replica.Id, laptop.Replica.Parts.Logs.Diary.Find(Note.OwnCard)!.Value);
         Ann.Do(actions => actions.EndChapter());
-        Assert.NotNull(RosterJudge.Judge(Ann.Roster, card, 0).Decision);
-        Assert.Null(RosterJudge.Judge(Ann.Roster, GroupEntry.Sign(Ann.Replica.Id, card.Body, bob.Secret.Signing), 0).Decision);
+        Assert.NotNull(RosterJudge.Judge(Ann.Roster, card, 0).JudgedSeal);
+        Assert.Null(RosterJudge.Judge(Ann.Roster, GroupEntry.Sign(Ann.Replica.Id, card.Body, bob.Secret.Signing), 0).JudgedSeal);
 
         Ann.Remove(bob);
         TestNetwork.RequireDone(Ann.Do(actions => actions.Give(bob.Person.Id, Right.Write, bob.Cards)));
-        Assert.Null(RosterJudge.Judge(Ann.Roster, card, 0).Decision);
+        Assert.Null(RosterJudge.Judge(Ann.Roster, card, 0).JudgedSeal);
     }
 
     [Fact]
@@ -198,5 +198,5 @@ public sealed class RecoveryTests
 
     private TestNode Relay => _network.Relay;
 
-    private IReadOnlyList<GroupTrouble> TroublesOf(TestNode node) => GroupDescription.StatusOf(node.Replica, _network.UtcNow).Troubles;
+    private IReadOnlyList<GroupTrouble> TroublesOf(TestNode node) => GroupTroubles.StatusOf(node.Replica, _network.UtcNow).Troubles;
 }

@@ -57,7 +57,7 @@ public sealed class VectorTests
         var logs = network.Ann.Replica.Parts.Logs;
         Assert.Equal((string)vector["group"]!, Entry.Make(GroupType.Create(BytesOf(vector["create"])), Position.Empty).Hash.ToString());
 
-        foreach (var block in BlocksIn(vector["roster"]!, network)) logs.Extend(block, RosterJudge.JudgeBlock(logs.Roster, block).Decision!);
+        foreach (var block in BlocksIn(vector["roster"]!, network)) logs.Extend(block, RosterJudge.JudgeBlock(logs.Roster, block).JudgedSeal!);
         foreach (var (chapter, stored) in logs.Roster.Chapters.Zip(vector["chapters"]!.AsArray()))
             Assert.All(BlocksIn(stored!["blocks"]!, network), block => Assert.Null(logs.TryAppend(chapter, block)));
         network.Ann.Replica.Advance();

@@ -32,7 +32,7 @@ public sealed class ChapterRuleTests
     [Fact]
     public void A_seal_names_a_roster_seal_of_its_chapter()
     {
-        _draft.Roster.Apply(RosterJudge.JudgeBlock(_draft.Roster, _draft.BlockOf("ann1", _draft.End(), seal => seal with { Ending = new(Group, 5, default) })).Decision!);
+        _draft.Roster.Apply(RosterJudge.JudgeBlock(_draft.Roster, _draft.BlockOf("ann1", _draft.End(), seal => seal with { Ending = new(Group, 5, default) })).JudgedSeal!);
         Refuse(BlockOf([Write("bob1")]), "no present roster seal");
     }
 

@@ -10,7 +10,7 @@ internal sealed class RosterDraft
 {
     public RosterDraft()
     {
-        Roster.Apply(RosterJudge.JudgeCreate(Group, Sign("ann1", new Request.Create(Key("relay"), default, [Card("ann1")]))).Decision!);
+        Roster.Apply(RosterJudge.JudgeCreate(Group, Sign("ann1", new Request.Create(Key("relay"), default, [Card("ann1")]))).JudgedSeal!);
         Seal("ann1", Give("mia", Right.Manage)).Seal("ann1", Give("max", Right.Manage)).Seal("ann1", Give("bob", Right.Write)).Seal("ann1", Give("eve", Right.Read));
         Seal("mia1", Open("door"));
     }
@@ -75,14 +75,14 @@ internal sealed class RosterDraft
     {
         var request = Sign(author, body);
         if (body is Takeover) return Block.Of(request, []);
-        var seal = SealOf(request.Id) with { Ending = RosterJudge.Judge(Roster, request, Time).Decision is { EndsChapter: true } ? Start : null };
+        var seal = SealOf(request.Id) with { Ending = RosterJudge.Judge(Roster, request, Time).JudgedSeal is { EndsChapter: true } ? Start : null };
         return Block.Of(Sign(sealer, change?.Invoke(seal) ?? seal), [request]);
     }
 
     public RosterDraft Seal(string author, EntryBody body)
     {
         var ruling = RosterJudge.JudgeBlock(Roster, BlockOf(author, body));
-        Roster.Apply(ruling.Decision ?? throw new InvalidOperationException(ruling.Why.Detail));
+        Roster.Apply(ruling.JudgedSeal ?? throw new InvalidOperationException(ruling.Why.Detail));
         return this;
     }
 

@@ -15,7 +15,7 @@ public sealed class RosterRuleTests
     private static readonly Dictionary<string, Action<RosterDraft>> Rules = new()
     {
         ["A founder's device signs the first entry"] = _ =>
-            Assert.Null(RosterJudge.JudgeCreate(Group, Sign("eve1", new Request.Create(Key("relay"), default, [Card("ann1")]))).Decision),
+            Assert.Null(RosterJudge.JudgeCreate(Group, Sign("eve1", new Request.Create(Key("relay"), default, [Card("ann1")]))).JudgedSeal),
         ["Only the sealer seals"] = d => d.Refuse(d.BlockOf("mia1", d.End(), sealer: "ann1"), "only the group's sealer"),
         ["A seal follows the newest seal"] = d => d.Refuse(d.BlockOf("mia1", d.End(), seal => seal with { After = Group }), "does not follow"),
         ["A seal has the next number"] = d => d.Refuse(d.BlockOf("mia1", d.End(), seal => seal with { Number = 9 }), "does not follow"),

@@ -22,7 +22,7 @@ public sealed class SecretTests
         var block = Block.Of(GroupEntry.Sign(create.Hash, new RosterSeal(1, create.Hash, 0, null, create.Hash, give.Id), eve.Secret.Signing), [give]);
 
         var ofAnn = GroupReplica.TryOpen(create, new MemoryGroupStore(), Ann, Ann.Environment, null, out _)!;
-        ofAnn.Parts.Logs.Extend(block, RosterJudge.JudgeBlock(ofAnn.Roster, block).Decision!);
+        ofAnn.Parts.Logs.Extend(block, RosterJudge.JudgeBlock(ofAnn.Roster, block).JudgedSeal!);
         ofAnn.Actions.OpenLink(link.Signing, new(Right.Read, Uses: 1, LinkTerms.Never));
 
         Assert.Null(ofAnn.Parts.Secrets.GroupSecret);

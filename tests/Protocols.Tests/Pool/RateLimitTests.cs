@@ -8,14 +8,14 @@ public class RateLimitTests
     [Fact]
     public void The_penalty_meter_for_a_misbehaving_peer_trips_exactly_at_its_limit()
     {
-        Assert.False(new ChargeMeter(100, 10).Charge(99, default));
-        Assert.True(new ChargeMeter(100, 10).Charge(100, default));
+        Assert.False(new PenaltyMeter(100, 10).Charge(99, default));
+        Assert.True(new PenaltyMeter(100, 10).Charge(100, default));
     }
 
     [Fact]
     public void The_penalty_points_of_a_peer_decay_over_time_but_not_below_zero()
     {
-        var meter = new ChargeMeter(100, 10);
+        var meter = new PenaltyMeter(100, 10);
         meter.Charge(90, At(0));
         Assert.False(meter.Charge(19, At(61)));   // ten are forgiven
         Assert.True(meter.Charge(1, At(62)));

@@ -8,7 +8,7 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Hosting;
 
-/// <summary>A group of collections whose names share a prefix.</summary>
+/// <summary>A set of collections whose names share a prefix.</summary>
 /// <remarks>
 /// The same key always returns the same instance. An app can make several calls without awaiting them, and they stay in order only on one instance.
 /// </remarks>

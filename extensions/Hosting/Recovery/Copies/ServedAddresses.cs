@@ -23,7 +23,7 @@ internal sealed partial class ServedAddresses(ILoginHost host)
         return last.IsLoopback && present.IsLoopback && last.Time <= ListeningSince(target.LocalPort);
     }
 
-    /// <summary>Stores an address. Each group of users has its own limit, so that a modified client cannot push out all addresses.</summary>
+    /// <summary>Stores an address. Each kind of user has its own limit, so that a modified client cannot push out all addresses.</summary>
     public void Add(DeviceVisit visit, ContentHash user)
     {
         string key = ServerKeys.Address + visit.Address;

@@ -16,7 +16,7 @@ namespace Hhs.Actors.Audiences;
 /// An app's server has a list for each collection, which names only the server's own key. So it reads a list only when the object's topic opens,
 /// and reports such an object as hidden. It lists its other objects when it first may meet a peer.
 /// </remarks>
-internal sealed class AudiencesActor : HandlerActor, IWithTimers
+internal sealed class AllowListsActor : HandlerActor, IWithTimers
 {
     private readonly IJournal _journal;
     private readonly IActorRef _mesh;
@@ -30,9 +30,9 @@ internal sealed class AudiencesActor : HandlerActor, IWithTimers
 
     // The actor runs on a dedicated thread, because it calls the store directly and those calls can block.
     public static Props Props(IJournal journal, IActorRef mesh, Server? server, IReadOnlySet<ContentHash> unshared) =>
-        Akka.Actor.Props.Create(() => new AudiencesActor(journal, mesh, server, unshared)).WithDispatcher("hhs.journal.dispatcher");
+        Akka.Actor.Props.Create(() => new AllowListsActor(journal, mesh, server, unshared)).WithDispatcher("hhs.journal.dispatcher");
 
-    public AudiencesActor(IJournal journal, IActorRef mesh, Server? server, IReadOnlySet<ContentHash> unshared)
+    public AllowListsActor(IJournal journal, IActorRef mesh, Server? server, IReadOnlySet<ContentHash> unshared)
     {
         ActorNote.Begin(Context, "stores the allow lists of objects");
         (_journal, _mesh, _server, _unshared) = (journal, mesh, server, new(journal, mesh, unshared));

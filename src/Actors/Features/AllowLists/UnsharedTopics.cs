@@ -5,7 +5,7 @@ using Hhs.Actors.Mesh;
 
 namespace Hhs.Actors.Audiences;
 
-/// <summary>Keeps the mesh informed of the store's <see cref="UnsharedObjects"/>. Only <see cref="AudiencesActor"/> uses this class.</summary>
+/// <summary>Keeps the mesh informed of the store's <see cref="UnsharedObjects"/>. Only <see cref="AllowListsActor"/> uses this class.</summary>
 /// <param name="journal">The store.</param>
 /// <param name="mesh">The mesh.</param>
 /// <param name="initial">The unshared objects that the mesh knows already.</param>

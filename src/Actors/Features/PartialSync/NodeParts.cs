@@ -95,9 +95,9 @@ public sealed class NodeParts
 
     /// <summary>Returns a signed snapshot of the object's current state on this node.</summary>
     /// <exception cref="HhsException">This node has no full copy of the object, or the object's type does not support snapshots.</exception>
-    internal async Task<StateClaim> SignSnapshotAsync(ObjectHandle handle, CancellationToken cancel = default)
+    internal async Task<SignedSnapshot> SignSnapshotAsync(ObjectHandle handle, CancellationToken cancel = default)
     {
         var head = await handle.AskAsync<StateHead>(new StateMessages.GetHead(), null, cancel).ConfigureAwait(false);
-        return await _client.AskAsync<StateClaim>(new NodeProtocol.SignSnapshot(head), cancel: cancel).ConfigureAwait(false);
+        return await _client.AskAsync<SignedSnapshot>(new NodeProtocol.SignSnapshot(head), cancel: cancel).ConfigureAwait(false);
     }
 }

@@ -26,7 +26,7 @@ namespace Hhs.Actors.Relay;
 /// its owner. The owner is saved before the object, so that every stored object has an owner.
 /// The relay does not search for peers of hosted objects: peers find the relay.</para>
 /// <para>An object may be dropped when it has not been used for the retention period, which counts only the time in which the relay runs.
-/// A home object (a user's private list of devices and objects) is retained longer while there is free space.
+/// A home object is retained longer while there is free space.
 /// The reason is that it falls out of use when the user loses all devices, which is exactly when recovery needs it.</para>
 /// <para>An object that exceeds a quota is no longer synced.
 /// Entries that were already in flight are still stored, up to sync.pending-payload-bytes-max.</para>

@@ -4,7 +4,7 @@ using Hhs.Actors.Telemetry;
 namespace Hhs.Actors.Spaces;
 
 /// <summary>
-/// Logs and counts each space (a transactional group of objects) that has contradicting seals.
+/// Logs and counts each space that has contradicting seals.
 /// A seal is a signed entry that makes the order of earlier transactions final. Each space is reported once while the node runs.
 /// </summary>
 internal sealed class ContradictionReporter(ILoggingAdapter log)

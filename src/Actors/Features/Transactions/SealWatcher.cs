@@ -5,7 +5,7 @@ using Hhs.Model.Types.Space;
 namespace Hhs.Actors.Spaces;
 
 /// <summary>
-/// Detects when a space (a transactional group of objects) gets seals that contradict each other.
+/// Detects when a space gets seals that contradict each other.
 /// A seal is a signed entry that makes the order of earlier transactions final.
 /// </summary>
 /// <remarks>

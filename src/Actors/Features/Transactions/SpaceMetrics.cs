@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Hhs.Actors.Telemetry;
 
-/// <summary>Metrics of spaces, which are groups of objects that can be changed together in transactions.</summary>
+/// <summary>Metrics of spaces, which are sets of objects that can be changed together in transactions.</summary>
 internal static class SpaceMetrics
 {
     private static readonly Counter<long> Contradictions = HhsMeter.Instance.CreateCounter<long>(

@@ -4,7 +4,7 @@ using Hhs.Model.Types.Members;
 namespace Hhs.Model.Types.Space;
 
 /// <summary>
-/// The result of ordering and applying all entries of one version of a space (a group of objects with transactions).
+/// The result of ordering and applying all entries of one version of a space.
 /// It holds the order, each entry's outcome, and each object's state.
 /// </summary>
 /// <remarks>

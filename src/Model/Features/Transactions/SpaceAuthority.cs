@@ -3,7 +3,7 @@ using Hhs.Model.Types.Capabilities;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>The permissions of a space (a group of objects with transactions). Grants and revokes are stored in the space's own log.</summary>
+/// <summary>The permissions of a space. Grants and revokes are stored in the space's own log.</summary>
 /// <remarks>
 /// A revoke must cancel the writes that are concurrent with it, and the shared log shows which writes those are.
 /// In a separate permissions log, a revoke would seem to come after every write, and would cancel none (decision 042).

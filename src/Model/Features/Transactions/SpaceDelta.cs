@@ -2,7 +2,7 @@ using Hhs.Model.Settling;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>The difference between two versions of a space (a group of objects with transactions).</summary>
+/// <summary>The difference between two versions of a space.</summary>
 /// <param name="Fates">
 /// The entries whose outcome (applied or rolled back) differs, in the order of the end version. The entries that the end version lacks come last.
 /// </param>

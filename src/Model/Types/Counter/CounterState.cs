@@ -6,7 +6,7 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Counter;
 
-/// <summary>The immutable state of a counter that belongs to a space (a group of objects that transactions change together).</summary>
+/// <summary>The immutable state of a counter that belongs to a space.</summary>
 /// <param name="Total">The exact sum.</param>
 public sealed class CounterState(BigInteger Total) : MemberState
 {

@@ -4,7 +4,7 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.GrowSet;
 
-/// <summary>The immutable state of a grow-only set that belongs to a space (a group of objects that transactions change together).</summary>
+/// <summary>The immutable state of a grow-only set that belongs to a space.</summary>
 internal sealed class GrowSetState : MemberState
 {
     private readonly ImmutableDictionary<ContentHash, Literal> _elements;

@@ -1,8 +1,6 @@
 namespace Hhs.Model.Types.Members;
 
-/// <summary>
-/// A data type that represents its objects inside a space (a group of objects with transactions) as immutable states, which can be cached and shared.
-/// </summary>
+/// <summary>A data type that represents its objects inside a space as immutable states, which can be cached and shared.</summary>
 /// <remarks>
 /// Types without this interface work in a space too. For them, <see cref="ReplayedState"/> replays all operations of an object whenever their order changes.
 /// </remarks>

@@ -4,9 +4,7 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Record;
 
-/// <summary>
-/// The immutable state of a record that belongs to a space (a group of objects that transactions change together). Such a record has no nested objects.
-/// </summary>
+/// <summary>The immutable state of a record that belongs to a space. Such a record has no nested objects.</summary>
 internal sealed class RecordState : MemberState
 {
     private readonly RecordSchema? _schema;

@@ -3,7 +3,7 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Register;
 
-/// <summary>The immutable state of a register that belongs to a space (a group of objects that transactions change together).</summary>
+/// <summary>The immutable state of a register that belongs to a space.</summary>
 internal sealed class RegisterState : MemberState
 {
     private readonly CandidateList _writes;

@@ -5,7 +5,7 @@ using Hhs.Model.Types.Members;
 namespace Hhs.Model.Types.Set;
 
 /// <summary>
-/// The immutable state of a set that belongs to a space (a group of objects that change together in transactions).
+/// The immutable state of a set that belongs to a space.
 /// If an add and a delete of an element are concurrent, the add wins.
 /// </summary>
 internal sealed class SetState : MemberState

@@ -72,17 +72,17 @@ internal static class ClaimCommand
         }
     }
 
-    private static StateClaim Read(string text, string path)
+    private static SignedSnapshot Read(string text, string path)
     {
         string name = path == "-" ? "standard input" : path;
         if (!LiteralReader.TryRead(Encoding.UTF8.GetBytes(text), out var literal, out _))
             throw CommandException.BadInput($"{name} has no signed snapshot: expected the line that 'hhs claim OBJECT --json' prints");
-        if (StateClaim.TryRead(literal, out var claim, out var why)) return claim;
+        if (SignedSnapshot.TryRead(literal, out var claim, out var why)) return claim;
         if (why.Code == RejectCode.BadSignature) throw CommandException.BadInput($"{name}: the signature is not the author's, so the snapshot proves nothing");
         throw CommandException.BadInput($"{name} has no signed snapshot: {why.Detail}");
     }
 
-    private static async Task<int> CheckAsync(Report report, HhsNode node, ObjectHandle handle, StateClaim claim, CancellationToken cancel)
+    private static async Task<int> CheckAsync(Report report, HhsNode node, ObjectHandle handle, SignedSnapshot claim, CancellationToken cancel)
     {
         StateHead local;
         try
@@ -116,7 +116,7 @@ internal static class ClaimCommand
         return isTrue ? ExitCode.Ok : ExitCode.Failed;
     }
 
-    private static void Show(Report report, StateClaim claim) => report.Write(
+    private static void Show(Report report, SignedSnapshot claim) => report.Write(
         () => (JsonObject)JsonLine.From(claim.ToLiteral()),
         () => $"""
             root     {Line(claim.Head)}

@@ -56,7 +56,7 @@ internal sealed class StoredObjects : IAsyncDisposable
     /// </summary>
     public PersonHome Home => HomeSync.Home;
 
-    /// <summary>Gets the service that updates the user's home object (the private list of the user's objects and devices).</summary>
+    /// <summary>Gets the service that updates the user's home object.</summary>
     public PrivateIndexSync HomeSync => _node?.PrivateIndex ?? _peer!.PrivateIndex;
 
     /// <summary>Gets the store that adds and reads attachments.</summary>

@@ -29,7 +29,7 @@ internal sealed class BaseDownload(PartContext context, int rebaseAfter)
     private readonly Dictionary<int, SnapshotRange> _previousRanges = [];
     private readonly JsonBuffer _buffer = new();
     private IReadOnlyList<WantedRange> _wanted = [];
-    private StateClaim? _target;
+    private SignedSnapshot? _target;
     private ContentHash _root;   // The Merkle root of the snapshot being downloaded.
     private bool _isApplying;   // True while the replica is switching to the downloaded snapshot.
     private TimeSpan? _uncoveredSince;
@@ -90,7 +90,7 @@ internal sealed class BaseDownload(PartContext context, int rebaseAfter)
     }
 
     /// <summary>Handles a signed snapshot that a peer has announced.</summary>
-    public void OnClaim(PartPeer peer, StateClaim claim)
+    public void OnClaim(PartPeer peer, SignedSnapshot claim)
     {
         // Accept only the peer's own snapshots. A forwarded snapshot would be just as valid, but the forwarding peer could not serve its data.
         if (claim.Author.KeyId != peer.KeyId || claim.Head.Object != context.Replica.Id)

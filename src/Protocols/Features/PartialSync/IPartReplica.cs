@@ -35,7 +35,7 @@ internal interface IPartReplica
     bool HasMissingRanges { get; }
 
     /// <summary>Returns true if this node trusts the signed snapshot.</summary>
-    bool Trusts(StateClaim claim);
+    bool Trusts(SignedSnapshot claim);
 }
 
 /// <summary>A range of a collection that a partial copy should hold.</summary>

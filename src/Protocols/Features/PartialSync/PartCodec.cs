@@ -97,7 +97,7 @@ internal static class PartCodec
     private static bool TryReadClaim(ReadOnlyMemory<byte> json, [NotNullWhen(true)] out PartMessage? message, out Reject why)
     {
         message = null;
-        if (!LiteralReader.TryRead(json.Span, out var literal, out why) || !StateClaim.TryRead(literal, out var claim, out why)) return false;
+        if (!LiteralReader.TryRead(json.Span, out var literal, out why) || !SignedSnapshot.TryRead(literal, out var claim, out why)) return false;
         message = new PartMessage.Claim(claim);
         return true;
     }

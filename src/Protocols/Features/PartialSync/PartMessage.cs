@@ -21,7 +21,7 @@ internal closed record PartMessage
     public sealed record AskChanges(int Number, ContentHash State, string Collection, StateRange Range, Position Since) : PartMessage;
 
     /// <summary>Announces a snapshot of the object, signed by the sender.</summary>
-    public sealed record Claim(StateClaim Snapshot) : PartMessage;
+    public sealed record Claim(SignedSnapshot Snapshot) : PartMessage;
 
     /// <summary>
     /// The response to <see cref="Covers"/>. Each queried entry has one bit, lowest bit first, which is set if the snapshot includes the entry.

@@ -21,7 +21,7 @@ internal sealed class PartPeer(PeerId id, KeyId? keyId)
     public bool IsPart { get; set; }
 
     /// <summary>The peer's latest signed snapshot, or null if it has sent none.</summary>
-    public StateClaim? Claim { get; private set; }
+    public SignedSnapshot? Claim { get; private set; }
 
     /// <summary>The Merkle root of the peer's latest snapshot.</summary>
     public ContentHash ClaimRoot { get; private set; }
@@ -62,7 +62,7 @@ internal sealed class PartPeer(PeerId id, KeyId? keyId)
 
     public TimeSpan RetryDelay { get; set; }
 
-    public void SetClaim(StateClaim claim)
+    public void SetClaim(SignedSnapshot claim)
     {
         (Claim, ClaimRoot, HasUnreadAnnouncement) = (claim, claim.Head.Root, false);
         States.Remove(ClaimRoot);

@@ -136,7 +136,7 @@ internal sealed class PartServer(SecretKey key)
         if (state.Head.Tips.Count > Limits.PrevEntryHashesMax) return false;
         _states.Add((state.Head.Root, state));
         if (_states.Count > StatesMax) _states.RemoveAt(0);
-        _claim = new(StateClaim.Make(state.Head, key));
+        _claim = new(SignedSnapshot.Make(state.Head, key));
         return true;
     }
 

@@ -47,7 +47,7 @@ internal sealed class PartSync
     /// <summary>The key ids of the peers whose signed snapshots are not trusted.</summary>
     public IReadOnlyList<KeyId> UntrustedKeys => [.. _context.Peers.Values
         .Select(peer => peer.Claim)
-        .OfType<StateClaim>()
+        .OfType<SignedSnapshot>()
         .Where(claim => !_replica.Trusts(claim))
         .Select(claim => claim.Author.KeyId)
         .Distinct()];
@@ -59,7 +59,7 @@ internal sealed class PartSync
         {
             int baseEntries = _replica.Base?.Entries ?? 0;
             var fullPeers = _context.Peers.Values.Where(peer => !peer.IsPart && !_context.IsBanned(peer)).ToList();
-            var claims = fullPeers.Select(peer => peer.Claim).OfType<StateClaim>().Where(_replica.Trusts).ToList();
+            var claims = fullPeers.Select(peer => peer.Claim).OfType<SignedSnapshot>().Where(_replica.Trusts).ToList();
             // Count the peers that are ahead of this copy.
             // Such a peer's snapshot has at least as many entries as this copy's snapshot, and a head that this copy lacks.
             int behind = claims.Count(claim => claim.Head.Entries >= baseEntries && !claim.Head.Tips.All(_replica.Contains));

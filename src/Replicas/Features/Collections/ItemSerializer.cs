@@ -251,7 +251,7 @@ internal sealed class ItemSerializer<T> where T : notnull
 
     /// <summary>
     /// Returns this serializer, or throws if the type has a version property.
-    /// It is used for lists in a space (a group of objects with shared transactions), which cannot provide item versions.
+    /// It is used for lists in a space, which cannot provide item versions.
     /// </summary>
     /// <exception cref="HhsException">The type has a version property.</exception>
     public ItemSerializer<T> RequireNoVersion() => _version is null ? this : throw _version.Refused("a list of a space cannot fill: take a map");

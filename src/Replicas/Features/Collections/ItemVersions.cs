@@ -15,7 +15,7 @@ internal static class ItemVersions
         item.Itself is null ? item : item.WithVersion(TextOf(Of(record, at, item.Key, MapItems.At(record, at).ChangedPropertiesOf(item.Key))));
 
     /// <summary>
-    /// Sets the version of each item of a map in a space (a group of objects with shared transactions).
+    /// Sets the version of each item of a map in a space.
     /// In a space, the latest writes cannot be determined. So the version lists every write that supplied one of the item's current values.
     /// </summary>
     public static IEnumerable<StoredItem> Fill(IEnumerable<StoredItem> items, IEnumerable<RecordField> fields)

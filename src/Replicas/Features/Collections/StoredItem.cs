@@ -177,7 +177,7 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     }
 
     /// <summary>
-    /// Builds the items of a map from its record fields. Use it only for a map in a space (a group of objects with shared transactions).
+    /// Builds the items of a map from its record fields. Use it only for a map in a space.
     /// For other maps use <see cref="MapMessages.Get"/>. Their field lists omit removed fields, so this method could return removed data.
     /// </summary>
     public static IEnumerable<StoredItem> From(IEnumerable<RecordField> fields) =>

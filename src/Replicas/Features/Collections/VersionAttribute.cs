@@ -6,7 +6,7 @@ namespace Hhs.Actors.Collections;
 /// </summary>
 /// <remarks>
 /// Every read fills the property, and it is never stored. Its characters are safe in a URL, an ETag and a hidden form field.
-/// Logs also fill it, and so do the maps in a space (a group of objects with shared transactions).
+/// Logs also fill it, and so do the maps in a space.
 /// A list in a space refuses a class that has such a property.
 /// In a class that is nested in an item, the property stays null. Source: docs/data/forms.md.
 /// </remarks>

@@ -48,7 +48,7 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
     }
 
     /// <summary>
-    /// The first log entries of the home object (the user's private list of devices and objects). Null if the device has no user yet.
+    /// The first log entries of the home object. Null if the device has no user yet.
     /// Older releases could delete the recovery phrase without creating these entries.
     /// The result is then null too, because only that phrase can sign them.
     /// </summary>
@@ -68,7 +68,7 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
     {
         if (Known is { } known) return known;
         Change(own => own ?? Make(SecretKey.Generate(SystemRandom.Instance), storePhrase: true));
-        // Reading Home creates and saves the first entries of the home object (the user's list of devices and objects).
+        // Reading Home creates and saves the first entries of the home object.
         // Only the recovery phrase can sign them, so do it now while the phrase is available.
         // It will not be available after a restore from a backup, or to other nodes that share this store.
         _ = Home;
@@ -89,7 +89,7 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
     /// </summary>
     public void ErasePhrase()
     {
-        // Reading Home creates and saves the first entries of the home object (the user's list of devices and objects).
+        // Reading Home creates and saves the first entries of the home object.
         // Do it before the erasure, because only the recovery phrase can sign them.
         _ = Home;
         if (Known is not null) Change(own => own is not null && UserSetting.HasPhrase(own) ? UserSetting.WithoutPhrase(own) : own);

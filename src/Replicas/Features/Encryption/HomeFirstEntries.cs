@@ -14,7 +14,7 @@ namespace Hhs.Actors.Private;
 internal static class HomeFirstEntries
 {
     /// <summary>
-    /// Returns the first entry of the home object (the user's private list of devices and objects).
+    /// Returns the first entry of the home object.
     /// The entry depends only on the recovery phrase, and its hash is the object's id, so the phrase alone is enough to find the object.
     /// </summary>
     public static Entry Create(MemberSecret person) =>
@@ -70,7 +70,7 @@ internal static class HomeFirstEntries
         public Literal.Map PayloadOf(ContentHash entry) => All[entry];
     }
 
-    // The create payload of the home object (the user's list of devices and objects).
+    // The create payload of the home object.
     // It must never change: the object's id is derived from it, so existing recovery phrases would no longer find their object.
     private static readonly Literal.Map CreatePayload = Literal.Map.Of(("action", "create"), ("seed", "home"), ("type", "hhs-actors/record_v1"));
 }

@@ -21,13 +21,13 @@ internal static class PrivateObjects
     public static bool HasMembers(IJournal journal, ContentHash id) => IsPrivate(journal, id) || StoredGroups.IsGroup(journal, id);
 
     /// <summary>
-    /// Returns the id of the home object (the user's private list of devices and objects), or null if there is none.
+    /// Returns the id of the home object, or null if there is none.
     /// The home object is internal, and hidden from users.
     /// </summary>
     public static ContentHash? HomeIn(IJournal journal) => HomeFirstEntries.In(journal) is [var create, ..] ? create.Hash : null;
 
     /// <summary>
-    /// Sorts objects into the order in which they are announced to peers: first the home object (the user's list of devices and objects),
+    /// Sorts objects into the order in which they are announced to peers: first the home object,
     /// then the smallest. If a relay runs out of space, it then holds the home object, which recovery needs, and as many other objects as possible.
     /// </summary>
     public static IEnumerable<ContentHash> HomeAndSmallestFirst(IEnumerable<ObjectSummary> stored, IJournal journal)
@@ -37,7 +37,7 @@ internal static class PrivateObjects
     }
 
     /// <summary>
-    /// Returns the ids of the current home object (the user's private list of devices and objects), and of the home objects that this
+    /// Returns the ids of the current home object, and of the home objects that this
     /// device used with earlier recovery phrases.
     /// </summary>
     public static IReadOnlySet<ContentHash> HomesIn(IJournal journal)
@@ -53,7 +53,7 @@ internal static class PrivateObjects
             && (literal as Literal.Map)?.Text("type") == PrivateType.Id;
 
     /// <summary>
-    /// Returns true if the object looks like some user's home object (a user's private list of devices and objects).
+    /// Returns true if the object looks like some user's home object.
     /// The first entry of an ordinary private object adds the device that created it. The first entry of a home object adds no device.
     /// </summary>
     public static bool IsHome(IJournal journal, ContentHash id) => IsPrivate(journal, id) && journal.TryReadPayload(id, id, out var create)

@@ -3,7 +3,7 @@ using Hhs.Actors.Objects;
 namespace Hhs.Actors.Node;
 
 /// <summary>
-/// An undo step that is in progress: a group of writes that will be undone together.
+/// An undo step that is in progress: a set of writes that will be undone together.
 /// It collects the entries that the current async flow writes through any handle.
 /// </summary>
 /// <param name="writer">The owner of the step; null for a call from JavaScript, which manages its own undo stack.</param>

@@ -39,7 +39,7 @@ internal sealed class ChangeGrouper(EntryStamps.Write[] writes)
         }
     }
 
-    // Finds the group of writes that begins at `start`. Returns the group's end index and how much content it removed.
+    // Finds the run of writes that begins at `start`. Returns the group's end index and how much content it removed.
     // The writes of one undo form a group, and so do consecutive removals by one writer. Any other write stands alone.
     // Other people's writes do not end a group if its writes are less than a second apart, as from a script.
     private (int End, long Removed) GroupAt(int start)

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Hhs.Actors.Objects;
 
 /// <summary>
-/// One change in an object's history: a group of one author's writes that is shown as a unit.
+/// One change in an object's history: a set of one author's writes that is shown as a unit.
 /// A group ends at a five-minute pause, or after about an hour. A large removal or an undo is a change of its own.
 /// </summary>
 /// <param name="Version">The version after this change.</param>

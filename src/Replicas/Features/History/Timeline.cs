@@ -16,7 +16,7 @@ internal sealed class Timeline
     private readonly Func<int, bool>? _takesEffect;
     private readonly int _createEntry;   // The index of the entry that created the object.
     private readonly List<(long Time, int Entry)> _order = [];
-    // For each change (a group of writes) that lies completely within this page of the history, its index range in _order.
+    // For each change that lies completely within this page of the history, its index range in _order.
     private readonly List<Range> _spans = [];
     private DagVersion _older;   // The version that contains everything before this page.
 
@@ -24,7 +24,7 @@ internal sealed class Timeline
     /// <param name="at">The version at which this page of the history ends.</param>
     /// <param name="now">The current Unix time in milliseconds.</param>
     /// <param name="entries">
-    /// How many of the most recently received writes to load. The number is doubled until they contain at least one complete change (group of writes).
+    /// How many of the most recently received writes to load. The number is doubled until they contain at least one complete change.
     /// </param>
     public Timeline(ReplicatedObject obj, DagVersion at, long now, int entries = PageEntries)
     {
@@ -78,7 +78,7 @@ internal sealed class Timeline
         var below = predecessors.Concat(at.Tips.ToArray()).Where(entry => entry <= cut);
         _older = cut <= _createEntry ? _log.VersionOf(_createEntry) : _log.MinimalVersionOf(below);
         SortByTime(latest);
-        // A change (group of writes) at the start of this page may have begun on an older page.
+        // A change at the start of this page may have begun on an older page.
         // So find the first write that is not earlier than any entry of the older pages. Keep only the changes that start after that write.
         long olderMaxTime = _older.Tips.ToArray().Select(ClaimedTimeOf).DefaultIfEmpty().Max();
         int lastUncertainIndex = cut <= _createEntry ? -1 : _order.Count(each => each.Time < olderMaxTime);

@@ -9,7 +9,7 @@ namespace Hhs.Actors.Parts;
 internal static class FalseClaims
 {
     /// <summary>Records a signed snapshot that the local log proves false.</summary>
-    public static void Add(IJournal journal, StateClaim claim) =>
+    public static void Add(IJournal journal, SignedSnapshot claim) =>
         journal.PutSetting(StoreKeys.FalseClaim + claim.Author.KeyId, JsonText.Write(claim.ToLiteral()));
 
     /// <summary>Returns whether the key is known to have signed a false snapshot.</summary>

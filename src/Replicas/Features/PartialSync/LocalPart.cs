@@ -67,7 +67,7 @@ internal sealed class LocalPart(
         || (Object?.Replica.Log.TryIndex(entry, out int number) == true && number >= _baseCount);
 
     // Accepts a snapshot signed by the node's own key or a trusted key, unless that key has signed a false snapshot before.
-    public bool Trusts(StateClaim claim)
+    public bool Trusts(SignedSnapshot claim)
     {
         bool isOfThisObject = claim.Head.Object == id && claim.Head.TypeId == ((Literal.Map?)Create?.Payload)?.Text("type");
         if (!isOfThisObject) return false;
@@ -133,7 +133,7 @@ internal sealed class LocalPart(
     }
 
     /// <summary>The signed snapshot on which the partial copy is based; null until the first snapshot has arrived.</summary>
-    public StateClaim? Claim => _base?.Claim;
+    public SignedSnapshot? Claim => _base?.Claim;
 
     /// <summary>The known number of entries in the full object.</summary>
     public int Entries => Base is null ? 0 : Base.Entries + Object!.Replica.Log.Count - _baseCount;

@@ -33,7 +33,7 @@ internal sealed record PartTerms(IReadOnlyList<PartSelection> Selections, IReadO
 /// <param name="Ranges">The locally held ranges of the snapshot's data.</param>
 /// <param name="At">The time at which the snapshot was accepted.</param>
 /// <param name="Holds">A description of the fetched data for users, such as "last 100". It can differ from what the partial copy requests now.</param>
-internal sealed record PartBase(Entry Create, StateClaim Claim, IReadOnlyList<SnapshotRange> Ranges, DateTimeOffset At, string Holds)
+internal sealed record PartBase(Entry Create, SignedSnapshot Claim, IReadOnlyList<SnapshotRange> Ranges, DateTimeOffset At, string Holds)
 {
     /// <summary>
     /// The name of the object's rule set (variant of the validation rules), or null if it is not known. See <see cref="Replica.StoredRuleSetName"/>.
@@ -173,7 +173,7 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
         ReadOnlyMemory<byte> rest = bytes;
         if (!BinaryFields.TryReadLengthPrefixed(ref rest, out var create) || !LiteralReader.TryRead(create.Span, out var payload, out _)) return false;
         if (!BinaryFields.TryReadLengthPrefixed(ref rest, out var text) || !LiteralReader.TryRead(text.Span, out var claimed, out _)) return false;
-        if (!StateClaim.TryRead(claimed, out var claim, out _)) return false;
+        if (!SignedSnapshot.TryRead(claimed, out var claim, out _)) return false;
         if (!BinaryFields.TryReadLengthPrefixed(ref rest, out var at) || !long.TryParse(at.Span, CultureInfo.InvariantCulture, out long seconds)) return false;
         if (seconds is < 0 or > SecondsMax) return false;
         if (!BinaryFields.TryReadLengthPrefixed(ref rest, out var holds) || !RangeProof.TryTakeCount(ref rest, out int count)) return false;

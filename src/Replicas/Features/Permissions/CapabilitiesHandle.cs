@@ -31,7 +31,7 @@ public sealed class CapabilitiesHandle(ObjectHandle handle)
     /// A counter and a grow-only set have <c>add</c>, and a log has <c>append</c>.
     /// </param>
     /// <exception cref="InvalidOperationException">
-    /// These are the permissions of a space (a group of objects with shared transactions), which cannot govern other objects.
+    /// These are the permissions of a space, which cannot govern other objects.
     /// </exception>
     public AuthorityRules Require(params IReadOnlyList<(string Operation, string Capability)> operations)
     {

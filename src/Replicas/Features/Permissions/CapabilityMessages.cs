@@ -131,7 +131,7 @@ public static class CapabilityMessages
     }
 
     /// <summary>
-    /// An operation on a permissions object, or on the permissions built into a space (a group of objects with shared transactions).
+    /// An operation on a permissions object, or on the permissions built into a space.
     /// The node's identity signs it.
     /// </summary>
     public abstract record Command : IObjectCommand

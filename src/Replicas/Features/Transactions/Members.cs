@@ -11,7 +11,7 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>A counter that is a member of a space (a group of objects that transactions change together).</summary>
+/// <summary>A counter that is a member of a space.</summary>
 public sealed record CounterMember(ContentHash Id, string Name) : SpaceMember(Id, Name, CounterType.Id)
 {
     /// <summary>Returns the condition that the total is at least the given value.</summary>
@@ -21,7 +21,7 @@ public sealed record CounterMember(ContentHash Id, string Name) : SpaceMember(Id
     public Requirement AtMost(BigInteger most) => Condition("atMost", most.ToString(CultureInfo.InvariantCulture));
 }
 
-/// <summary>A grow-only set that is a member of a space (a group of objects that transactions change together).</summary>
+/// <summary>A grow-only set that is a member of a space.</summary>
 public sealed record GrowSetMember(ContentHash Id, string Name) : SpaceMember(Id, Name, GrowSetType.Id)
 {
     /// <summary>Returns the condition that the set contains the element.</summary>
@@ -31,7 +31,7 @@ public sealed record GrowSetMember(ContentHash Id, string Name) : SpaceMember(Id
     public Requirement Lacks(Literal element) => Condition("lacks", element);
 }
 
-/// <summary>A list that is a member of a space (a group of objects that transactions change together).</summary>
+/// <summary>A list that is a member of a space.</summary>
 public sealed record ListMember(ContentHash Id, string Name) : SpaceMember(Id, Name, SequenceType.Id)
 {
     /// <summary>Returns the condition that the number of items is within the given bounds.</summary>
@@ -41,7 +41,7 @@ public sealed record ListMember(ContentHash Id, string Name) : SpaceMember(Id, N
     public Requirement ElementAt(int index, Literal value) => Condition("elementAt", Literal.Map.Of(("index", index), ("value", value)));
 }
 
-/// <summary>An append-only log that is a member of a space (a group of objects that transactions change together).</summary>
+/// <summary>An append-only log that is a member of a space.</summary>
 public sealed record LogMember(ContentHash Id, string Name) : SpaceMember(Id, Name, LogType.Id)
 {
     /// <summary>Returns the condition that the number of records is within the given bounds.</summary>
@@ -49,7 +49,7 @@ public sealed record LogMember(ContentHash Id, string Name) : SpaceMember(Id, Na
 }
 
 /// <summary>
-/// A record that is a member of a space (a group of objects that transactions change together).
+/// A record that is a member of a space.
 /// Use its fields for things that only one person may get, such as seats, time slots or user names.
 /// </summary>
 public sealed record RecordMember(ContentHash Id, string Name) : SpaceMember(Id, Name, RecordType.Id)
@@ -70,7 +70,7 @@ public sealed record RecordMember(ContentHash Id, string Name) : SpaceMember(Id,
     public Requirement IsFree(FieldName field) => IsAbsent(field);
 }
 
-/// <summary>A register (a single value) that is a member of a space (a group of objects that transactions change together).</summary>
+/// <summary>A register (a single value) that is a member of a space.</summary>
 public sealed record RegisterMember(ContentHash Id, string Name) : SpaceMember(Id, Name, RegisterType.Id)
 {
     /// <summary>Returns the condition that the register equals the value.</summary>
@@ -83,7 +83,7 @@ public sealed record RegisterMember(ContentHash Id, string Name) : SpaceMember(I
     public Requirement IsAbsent() => Condition("absent", true);
 }
 
-/// <summary>A set that is a member of a space (a group of objects that transactions change together).</summary>
+/// <summary>A set that is a member of a space.</summary>
 public sealed record SetMember(ContentHash Id, string Name) : SpaceMember(Id, Name, SetType.Id)
 {
     /// <summary>Returns the condition that the set contains the element.</summary>
@@ -93,7 +93,7 @@ public sealed record SetMember(ContentHash Id, string Name) : SpaceMember(Id, Na
     public Requirement Lacks(Literal element) => Condition("lacks", element);
 }
 
-/// <summary>A text that is a member of a space (a group of objects that transactions change together).</summary>
+/// <summary>A text that is a member of a space.</summary>
 public sealed record TextMember(ContentHash Id, string Name) : SpaceMember(Id, Name, TextType.Id)
 {
     /// <summary>Returns the condition that the length, in UTF-16 code units, is within the given bounds.</summary>

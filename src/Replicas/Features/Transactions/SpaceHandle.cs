@@ -15,9 +15,7 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>
-/// A handle to a space: a group of objects (members) that transactions change together. A transaction that loses a conflict is rolled back.
-/// </summary>
+/// <summary>A handle to a space: a set of objects (members) that transactions change together. A transaction that loses a conflict is rolled back.</summary>
 /// <remarks>
 /// The node's identity signs every write. A <see cref="TransactionRefusedException"/> names the failed condition or the missing permission.
 /// Other refusals throw <see cref="HhsException"/>. Source: docs/reference/spaces.md.

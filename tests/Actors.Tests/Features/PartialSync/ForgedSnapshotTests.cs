@@ -53,7 +53,7 @@ public sealed class ForgedSnapshotTests : IDisposable
         await using var offline = await HhsNode.StartAsync(new() { DataDirectory = _folder }, LogProbe.Config);
         var stored = new StoredPart(offline.Journal, set.Id);
         var honest = stored.Read()!.Value.Base;
-        var claim = StateClaim.Make(honest.Claim.Head with { Tips = status.Frontier, Entries = status.Entries }, Mesh.MeshNet.NewKey());
+        var claim = SignedSnapshot.Make(honest.Claim.Head with { Tips = status.Frontier, Entries = status.Entries }, Mesh.MeshNet.NewKey());
         stored.ReplaceBase(honest with { Claim = claim });
         stored.Terms = stored.Terms! with { ThenWhole = true };
     }

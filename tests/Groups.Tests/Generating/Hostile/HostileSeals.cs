@@ -10,7 +10,7 @@ internal sealed class HostileSeals(World world)
     public Block SealRequest(Line at, ChapterPlace place, GroupEntry request)
     {
         long time = Now + Dice.Of(0, 0, 0, -5_000, 5_000);
-        bool ends = RosterJudge.Judge(at.Roster, request, time).Decision?.EndsChapter == true != Dice.Chance(4);
+        bool ends = RosterJudge.Judge(at.Roster, request, time).JudgedSeal?.EndsChapter == true != Dice.Chance(4);
         var seal = new RosterSeal(at.Number + (Dice.Chance(3) ? 2 : 1), at.Id, time, ends ? Last(place) : null, Dice.Chance(3) ? at.Id : at.Reign.Id, request.Id);
         return Block.Of(Sign(seal, at), [request]);
     }

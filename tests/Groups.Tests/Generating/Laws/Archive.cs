@@ -46,7 +46,7 @@ internal sealed class Archive
     {
         if (_lines.TryGetValue(block.Id, out var known)) return known;
         if (!_lines.TryGetValue(((LineSeal)block.Seal.Body).After, out var before)) return null;
-        if (RosterJudge.JudgeBlock(before.Roster, block).Decision is not { } decision) return null;
+        if (RosterJudge.JudgeBlock(before.Roster, block).JudgedSeal is not { } decision) return null;
         var line = _lines[block.Id] = before.Extend(block, decision);
         _sealedAt[line] = _network.Elapsed;
         RosterAudit.Check(line);

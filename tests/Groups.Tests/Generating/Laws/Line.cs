@@ -14,16 +14,16 @@ internal sealed class Line
 {
     private Roster? _roster;
 
-    public Line(GroupEntry create, Decision founding)
+    public Line(GroupEntry create, JudgedSeal founding)
     {
-        (Request, Decision, Chapter, Reign, Seals) = (create, founding, this, this, [this]);
+        (Request, JudgedSeal, Chapter, Reign, Seals) = (create, founding, this, this, [this]);
         var body = (Request.Create)create.Body;
         (Sealer, Term) = (body.Sealer, (0, Id));
         Raise(body.Cards[0].Card.Person.KeyId, Right.Own);
         Admit(body.Cards);
     }
 
-    public ContentHash Id => Decision.Id;
+    public ContentHash Id => JudgedSeal.Id;
 
     public int Number => Seals.Count - 1;
 
@@ -38,7 +38,7 @@ internal sealed class Line
 
     public GroupEntry Request { get; private set; }
 
-    public Decision Decision { get; private set; }
+    public JudgedSeal JudgedSeal { get; private set; }
 
     /// <summary>The product's roster of the same line.</summary>
     public Roster Roster => _roster ??= Replay();
@@ -106,10 +106,10 @@ internal sealed class Line
         ],
     };
 
-    public Line Extend(Block block, Decision decision)
+    public Line Extend(Block block, JudgedSeal decision)
     {
         var next = (Line)MemberwiseClone();
-        (next.Block, next.Request, next.Decision, next.Seals, next.Removed, next._roster) = (block, block.Request, decision, Seals.Add(next), [], null);
+        (next.Block, next.Request, next.JudgedSeal, next.Seals, next.Removed, next._roster) = (block, block.Request, decision, Seals.Add(next), [], null);
         next.Apply(block.Request.Body);
         return next;
     }
@@ -176,7 +176,7 @@ internal sealed class Line
 
     private void Remove(Removal removal)
     {
-        KeyId[] people = [.. Decision.Rights.Select(change => change.Person)];
+        KeyId[] people = [.. JudgedSeal.Rights.Select(change => change.Person)];
         Removed = ReadersHitBy(removal, people);
         (Readers, Links) = (Readers.RemoveRange(Removed), Links.RemoveRange(Removed));
         if (removal is Removal.Strike strike) Struck = Struck.Add((strike.Person.KeyId, strike.Device));
@@ -194,7 +194,7 @@ internal sealed class Line
     private Roster Replay()
     {
         var roster = new Roster();
-        foreach (var line in Seals) roster.Apply(line.Decision);
+        foreach (var line in Seals) roster.Apply(line.JudgedSeal);
         return roster;
     }
 }

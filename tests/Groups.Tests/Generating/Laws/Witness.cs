@@ -187,7 +187,7 @@ internal sealed class Witness
             Law.Require(!opens, "secrecy", $"{_node.Name} encrypts for {TestPerson.NameOf(outsider)}, whom it saw removed");
         }
 
-        bool knowsRemoval = Logs.Requests.List.Entries.Any(request => request.Body is Removal.Take && Logs.Requests.Judge(request).Decision is not null);
+        bool knowsRemoval = Logs.Requests.List.Entries.Any(request => request.Body is Removal.Take && Logs.Requests.Judge(request).JudgedSeal is not null);
         Law.Require(!knowsRemoval, "secrecy", $"{_node.Name} encrypts although it knows an unsealed removal");
     }
 }

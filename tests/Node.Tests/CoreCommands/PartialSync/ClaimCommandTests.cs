@@ -72,9 +72,9 @@ public sealed class ClaimCommandTests
         string id = await PartCommandTests.CreateLogAsync(alice, 3);
         string own = (await alice.HhsAsync("claim", "diary", "--json")).Output.Trim();
         Assert.True(LiteralReader.TryRead(Encoding.UTF8.GetBytes(own), out var literal, out _));
-        Assert.True(StateClaim.TryRead(literal, out var truth, out _));
+        Assert.True(SignedSnapshot.TryRead(literal, out var truth, out _));
         var liar = SecretKey.Generate(SystemRandom.Instance);
-        string file = alice.Write("false.json", StateClaim.Make(truth.Head with { Collections = ContentHash.Of("something else"u8) }, liar).ToLiteral().ToString());
+        string file = alice.Write("false.json", SignedSnapshot.Make(truth.Head with { Collections = ContentHash.Of("something else"u8) }, liar).ToLiteral().ToString());
 
         var caught = await alice.HhsAsync("claim", "diary", "--check", file);
         Assert.Equal(6, caught.Code);
@@ -86,7 +86,7 @@ public sealed class ClaimCommandTests
         var forged = await alice.HhsAsync("claim", "diary", "--check", alice.Write("forged.json", own.Replace("\"entries\":4", "\"entries\":5", StringComparison.Ordinal)));
         Assert.Equal(2, forged.Code);
         Assert.Contains("the snapshot proves nothing", forged.Errors);
-        string later = alice.Write("later.json", StateClaim.Make(truth.Head with { Tips = Hhs.Model.Dag.Position.Of(ContentHash.Of("not here"u8)) }, liar).ToLiteral().ToString());
+        string later = alice.Write("later.json", SignedSnapshot.Make(truth.Head with { Tips = Hhs.Model.Dag.Position.Of(ContentHash.Of("not here"u8)) }, liar).ToLiteral().ToString());
         Assert.Equal(3, (await alice.HhsAsync("claim", "diary", "--check", later)).Code);
         Assert.Equal(2, (await alice.HhsAsync("claim", "diary", "--check", alice.Write("none.json", "{}"))).Code);
         Assert.Equal(2, (await alice.HhsAsync("claim", await alice.CreateSetAsync("s"), "--check", file)).Code);

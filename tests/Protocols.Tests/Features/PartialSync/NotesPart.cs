@@ -46,7 +46,7 @@ internal sealed class NotesPart(ContentHash id, string from, string upTo) : IPar
     /// <summary>Who is not believed.</summary>
     public KeyId? Liar { get; set; }
 
-    public bool Trusts(StateClaim claim) => claim.Author.KeyId != Liar;
+    public bool Trusts(SignedSnapshot claim) => claim.Author.KeyId != Liar;
 
     /// <summary>Takes an entry if all of the base is below it.</summary>
     public bool TryAdmit(Entry entry)
@@ -72,7 +72,7 @@ internal sealed class NotesPart(ContentHash id, string from, string upTo) : IPar
     }
 
     /// <summary>Stands on another state, unless that lacks something written here.</summary>
-    public bool TryMove(StateClaim claim, IReadOnlyList<SnapshotRange> ranges, IReadOnlyList<ContentHash> own)
+    public bool TryMove(SignedSnapshot claim, IReadOnlyList<SnapshotRange> ranges, IReadOnlyList<ContentHash> own)
     {
         if (_own.Exists(entry => !own.Contains(entry.Hash))) return false;
         (Base, Held) = (claim.Head, ranges);

@@ -19,7 +19,7 @@ public sealed class PartMessageTests
         new PartMessage.Ask(1, A, "fields", new StateRange.Keys("from"u8.ToArray(), "upto"u8.ToArray())),
         new PartMessage.Ask(int.MaxValue, A, "ID/items", new StateRange.Last(100)), new PartMessage.Ask(2, A, "", StateRange.All),
         new PartMessage.AskChanges(2, A, "fields", StateRange.All, Position.Of(A, B)),
-        new PartMessage.Claim(StateClaim.Make(new(A, "hhs-actors/log_v1", Position.Of(A, B), 7, B), Key)),
+        new PartMessage.Claim(SignedSnapshot.Make(new(A, "hhs-actors/log_v1", Position.Of(A, B), 7, B), Key)),
         new PartMessage.Covered(3, ulong.MaxValue - 1), new PartMessage.Covers(4, A, [B, A]),
         new PartMessage.Decline(5, DeclineReason.TooLong), new PartMessage.Follow(), new PartMessage.Stands(Position.Of(A, B)),
     ];

@@ -228,5 +228,5 @@ public sealed class PartRequestQueueTests
     private static PartMessage.Ask Ask(int number) => new(number, MemoryReplica.CreateHeader.Hash, "notes", StateRange.All);
 
     private static PartMessage.Claim Claim(int entries) =>
-        new(StateClaim.Make(new(MemoryReplica.CreateHeader.Hash, "test", Position.Of(MemoryReplica.CreateHeader.Hash), entries, default(ContentHash)), SecretKey.FromSeed(new byte[SecretKey.SeedBytes])));
+        new(SignedSnapshot.Make(new(MemoryReplica.CreateHeader.Hash, "test", Position.Of(MemoryReplica.CreateHeader.Hash), entries, default(ContentHash)), SecretKey.FromSeed(new byte[SecretKey.SeedBytes])));
 }

@@ -189,7 +189,7 @@ public sealed class PartServerTests
         _server.OnChanged(_now);
     }
 
-    private StateClaim Follow(PeerId peer)
+    private SignedSnapshot Follow(PeerId peer)
     {
         var told = _server.HandleRequest(_copy.Object, _copy.Now, peer, new PartMessage.Follow(), _now);
         while (told.Count == 0) told = _server.BuildIfDue(_copy.Object, _copy.Now, _now);   // a large state is made piece by piece

@@ -329,7 +329,7 @@ public sealed class PartSyncTests
         for (int i = 0; i < notes; i++) theirs.Write(i < 99 ? $"{i:D3}" : "another last note");
         Join(Bob, Other);
         var head = new StateHead(_entries.Id, "test", theirs.Frontier, theirs.Count, default(ContentHash));
-        Do(new SyncInput.MessageArrived(Bob, BytesOf(new PartMessage.Claim(StateClaim.Make(head, Other))), _now));
+        Do(new SyncInput.MessageArrived(Bob, BytesOf(new PartMessage.Claim(SignedSnapshot.Make(head, Other))), _now));
         Announce(Bob, theirs.Frontier);
         Respond(Bob, [], remaining: 2_048);
         Assert.Equal((isSynced, false), (_sync.Progress.IsSynced, _sync.Progress.IsUnderWay));

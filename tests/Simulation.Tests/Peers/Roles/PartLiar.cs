@@ -13,7 +13,7 @@ namespace Hhs.Simulation.Tests.Peers.Roles;
 /// <summary>Claims the states that honest peers claim, so that it is asked for them, and answers with something else.</summary>
 internal sealed class PartLiar(PeerWorld world, string name, int seed, Team team) : HostilePeer(world, name, seed, team)
 {
-    private readonly Dictionary<ContentHash, StateClaim> _claims = [];   // the newest of each object
+    private readonly Dictionary<ContentHash, SignedSnapshot> _claims = [];   // the newest of each object
     private readonly Dictionary<ContentHash, ObjectState> _states = [];
     private readonly HashSet<Line> _followed = [];   // by who holds a part: others would throw it out for a claim
     private readonly HashSet<HonestPeer> _phones = [.. world.Phones.Select(phone => phone.Peer)];   // those that are dialled like all others
@@ -38,7 +38,7 @@ internal sealed class PartLiar(PeerWorld world, string name, int seed, Team team
         }
         if (_isSlow) for (int i = 0; i < 200; i++) line.Say(Bytes(new PartMessage.Ask(i, claim.Head.Root, StateNames.Authority, StateRange.All)));
         if (!_followed.Contains(line) && Random.Next(30) > 0) return;
-        line.Say(Bytes(new PartMessage.Claim(StateClaim.Make(claim.Head, Key))));
+        line.Say(Bytes(new PartMessage.Claim(SignedSnapshot.Make(claim.Head, Key))));
         switch (Random.Next(12))
         {
             case 0: line.Say(Bytes(new PartMessage.Claim(claim))); break;

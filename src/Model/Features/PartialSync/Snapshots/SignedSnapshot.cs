@@ -11,11 +11,11 @@ namespace Hhs.Model.States;
 /// A signed snapshot is sent separately and is never part of the log. Any replica with the full log can check it.
 /// A wrong snapshot, together with the log, proves that its author lied. Source: docs/protocol/states.md#claims.
 /// </remarks>
-internal sealed class StateClaim
+internal sealed class SignedSnapshot
 {
     private readonly string _signature;
 
-    private StateClaim(StateHead head, PublicKey author, string signature) => (Head, Author, _signature) = (head, author, signature);
+    private SignedSnapshot(StateHead head, PublicKey author, string signature) => (Head, Author, _signature) = (head, author, signature);
 
     /// <summary>The snapshot header that was signed.</summary>
     public StateHead Head { get; }
@@ -24,7 +24,7 @@ internal sealed class StateClaim
     public PublicKey Author { get; }
 
     /// <summary>Signs a snapshot header.</summary>
-    public static StateClaim Make(StateHead head, SecretKey author) => new(head, author.PublicKey, Convert.ToBase64String(author.Sign(MessageOf(head))));
+    public static SignedSnapshot Make(StateHead head, SecretKey author) => new(head, author.PublicKey, Convert.ToBase64String(author.Sign(MessageOf(head))));
 
     /// <summary>Returns the signed snapshot as JSON.</summary>
     public Literal.Map ToLiteral() => Literal.Map.Of(
@@ -32,7 +32,7 @@ internal sealed class StateClaim
 
     /// <summary>Reads a signed snapshot that a peer sent, and verifies its signature. Returns false if it is invalid, and never throws.</summary>
     /// <remarks>Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>, <see cref="RejectCode.BadSignature"/>.</remarks>
-    public static bool TryRead(Literal literal, [NotNullWhen(true)] out StateClaim? claim, out Reject why)
+    public static bool TryRead(Literal literal, [NotNullWhen(true)] out SignedSnapshot? claim, out Reject why)
     {
         claim = null;
         why = new(RejectCode.Malformed, "a claim has a field missing, unknown or out of bounds");

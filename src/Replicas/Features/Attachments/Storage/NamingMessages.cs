@@ -58,7 +58,7 @@ internal static class NamingMessages
                 string name = collection.Name[(collection.Name.LastIndexOf('/') + 1)..];
                 if (name == StateCollection.Undescribed.Name) withoutState.Add(ContentHash.Parse(collection.Name.AsSpan(0, ContentHash.TextLength)));
                 else if (name == StateNames.Open && target is ReplicatedSpace space) SearchTransactions(space.Settle(at), finder);
-                // A space (a group of objects with shared transactions) lists its objects with their initial values.
+                // A space lists its objects with their initial values.
                 // Skip that list, because each object's own state is searched anyway.
                 else if (name != StateNames.Members) finder.SearchItems(collection, items);
             }

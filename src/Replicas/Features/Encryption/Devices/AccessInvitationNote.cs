@@ -2,7 +2,7 @@ namespace Hhs.Actors.Node;
 
 /// <summary>
 /// The guest name and expiry time of an invitation that the user has created.
-/// They are stored in the field <c>link KEYID</c> of the home object (a private record that only the user's devices share).
+/// They are stored in the field <c>link KEYID</c> of the home object.
 /// </summary>
 /// <param name="Id">The object that the invitation gives access to.</param>
 /// <param name="Link">The invitation's key id.</param>
@@ -10,16 +10,16 @@ namespace Hhs.Actors.Node;
 /// <param name="ExpiresAt">The time at which the invitation expires, or null for never.</param>
 internal sealed record AccessInvitationNote(ContentHash Id, KeyId Link, string? GuestName, DateTimeOffset? ExpiresAt)
 {
-    /// <summary>The name of the field that stores this data in the home object (the user's private record of devices and objects).</summary>
+    /// <summary>The name of the field that stores this data in the home object.</summary>
     public string Field => $"{Kind} {Link}";
 
-    /// <summary>The value that stores this data in the home object (the user's private record of devices and objects).</summary>
+    /// <summary>The value that stores this data in the home object.</summary>
     public Literal.Map Value => Literal.Map.Of(("object", Id.ToString()))
         .WithIf("for", GuestName is null ? null : (Literal)GuestName)
         .WithIf("ends", ExpiresAt is { } end ? (Literal)end.ToUnixTimeSeconds() : null);
 
     /// <summary>
-    /// Returns the guest name and expiry time of each invitation in the home object (the user's private record).
+    /// Returns the guest name and expiry time of each invitation in the home object.
     /// A guest name that a revoked device wrote is ignored.
     /// </summary>
     public static IEnumerable<AccessInvitationNote> In(HomeRecord home)

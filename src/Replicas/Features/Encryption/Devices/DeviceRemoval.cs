@@ -141,7 +141,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         var obj = await new OwnGroups(host, home).OpenAsync(id, _person).ConfigureAwait(false);
         var members = await obj.MembersAsync().ConfigureAwait(false);
         if (StoredGroups.IsGroup(host.Journal, id)) return await RemoveFromGroupAsync(obj, members, keys, revokedKeys).ConfigureAwait(false);
-        // Check whether the lost device is a member, but skip home objects (a user's private list of devices and objects).
+        // Check whether the lost device is a member, but skip home objects.
         // The lost device may once have belonged to another user.
         // If this node is a relay, it may store that user's home object, which must be left alone.
         bool isMember = members.Any(one => one.Devices.Any(keys.Contains)) && !PrivateObjects.IsHome(host.Journal, id);
@@ -218,7 +218,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
     /// <param name="Objects">The result for each local object.</param>
     /// <param name="Elsewhere">The user's objects that are not on this device. The devices that have them apply the revocation.</param>
     /// <param name="Written">
-    /// The fields that the revoked device wrote in the home object (the user's private list of devices and objects).
+    /// The fields that the revoked device wrote in the home object.
     /// A thief may have set names or added objects there.
     /// </param>
     public sealed record RemovalResult(IReadOnlyList<ObjectRemoval> Objects, IReadOnlyList<HomeObject> Elsewhere, IReadOnlyList<HomeField> Written);

@@ -4,7 +4,7 @@ using Hhs.Model.Types.Sealed;
 namespace Hhs.Actors.Node;
 
 /// <summary>
-/// A user's devices, as recorded in the home object (the user's private list of devices and objects).
+/// A user's devices, as recorded in the home object.
 /// It holds a certificate (card) for each added device, and a revocation for each lost one.
 /// </summary>
 /// <remarks>
@@ -21,7 +21,7 @@ internal sealed class HomeDevices
     {
     }
 
-    /// <summary>Reads the devices from the log of the home object (the user's private list of devices and objects).</summary>
+    /// <summary>Reads the devices from the log of the home object.</summary>
     public HomeDevices(PrivateLog home)
     {
         _person = home.Owners[0];

@@ -127,7 +127,7 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         foreach (var old in named.ToArray())
         {
             if (record.MoveOf(old) is not { } move || !IsStored(move.To) || !named.Add(move.To)) continue;
-            // The home object (the user's list of objects) says that a copy replaces this object. A stolen device could have forged that.
+            // The home object says that a copy replaces this object. A stolen device could have forged that.
             // So the copy takes over the object's name only if the owner has confirmed the replacement with a notice in the old object.
             // A real notice is signed for an earlier phrase or for another person, so never with a key that is in this home object.
             var notes = IsStored(old) ? (await (await OpenAsync(old).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false)).Moves : [];

@@ -4,7 +4,7 @@ namespace Hhs.Actors.Node;
 
 /// <summary>
 /// Records that an object was replaced by a copy after a change of the recovery phrase.
-/// It is stored as a field of the home object (the user's private list of devices and objects).
+/// It is stored as a field of the home object.
 /// </summary>
 /// <param name="To">The copy.</param>
 /// <param name="At">The version of the old object that was copied.</param>

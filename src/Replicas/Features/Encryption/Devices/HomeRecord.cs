@@ -12,7 +12,7 @@ namespace Hhs.Actors.Node;
 /// <param name="Devices">The user's devices, according to the object's log.</param>
 internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices Devices)
 {
-    /// <summary>An instance without fields or devices, for a device that has no home object (the user's private list of devices and objects).</summary>
+    /// <summary>An instance without fields or devices, for a device that has no home object.</summary>
     public static readonly HomeRecord Empty = new([], new());
 
     // All fields about each object, including those of other people, whom a stolen device has made members.
@@ -27,7 +27,7 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
     public HomeNames Names => new(this);
 
     /// <summary>
-    /// Reads the local copy of a home object (the user's private list of devices and objects).
+    /// Reads the local copy of a home object.
     /// The result has no fields while this device lacks the key to decrypt them.
     /// </summary>
     public static async Task<HomeRecord> ReadAsync(ObjectHandle home)
@@ -127,7 +127,7 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
     }
 }
 
-/// <summary>A field of the home object (the user's private record of devices, objects and names). Its name consists of two words.</summary>
+/// <summary>A field of the home object. Its name consists of two words.</summary>
 /// <param name="Kind">The first word of the field's name.</param>
 /// <param name="Key">The second word of the field's name.</param>
 /// <param name="Value">The field's value.</param>
@@ -155,7 +155,7 @@ internal sealed record HomeField(string Kind, string Key, Literal.Map Value, Key
     public const string GroupPrefix = "group:";
 }
 
-/// <summary>One of the user's private objects, as it is listed in the home object (the record of objects that the user's devices share).</summary>
+/// <summary>One of the user's private objects, as it is listed in the home object.</summary>
 /// <param name="Id">The object's id.</param>
 /// <param name="Name">The object's name on a device that has it, or null if it has none.</param>
 /// <param name="From">The invitation by which a device joined the object, or null.</param>

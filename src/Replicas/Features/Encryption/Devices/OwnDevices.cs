@@ -15,7 +15,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     /// <summary>Receives the progress of each fetch.</summary>
     public Action<HomeFetch.ObjectFetchProgress>? OnProgress { get; init; }
 
-    /// <summary>Whether the home object (the user's private list of devices and objects) was found, either locally or at a peer.</summary>
+    /// <summary>Whether the home object was found, either locally or at a peer.</summary>
     public bool HasFoundHome { get; private set; }
 
     /// <summary>Returns the user's devices, with this device first. The list is empty if this device has no user identity yet.</summary>
@@ -110,8 +110,8 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     private bool IsGroup(ContentHash id) => StoredGroups.IsGroup(host.Journal, id);
 
     /// <summary>
-    /// Assigns this device to the user of a recovery phrase, and adds it to the home object (the user's private list of devices and
-    /// objects). Returns the home object's contents, which are empty if it was not found.
+    /// Assigns this device to the user of a recovery phrase, and adds it to the home object.
+    /// Returns the home object's contents, which are empty if it was not found.
     /// </summary>
     /// <param name="words">The key of the recovery phrase.</param>
     /// <param name="timeout">How long to wait for peers to deliver the home object.</param>

@@ -7,7 +7,7 @@ namespace Hhs.Actors.Node;
 /// <summary>The user's private data about members and invitations: names for people, expiry times of invitations, and revoked devices.</summary>
 /// <remarks>Source: docs/peer-to-peer/sharing.md#adding-and-removing-members.</remarks>
 /// <param name="host">The host that runs the objects.</param>
-/// <param name="home">The home object (the private record that the user's devices share) on that host.</param>
+/// <param name="home">The home object on that host.</param>
 /// <param name="clock">The clock by which invitations expire.</param>
 internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider clock) : IOwnNotes
 {
@@ -155,7 +155,7 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
         return names.Of(guest) is null && names.CheckUnused(note.GuestName, guest) is null ? guest : null;
     }
 
-    // Reads the home object (the user's private record of names, devices and objects).
+    // Reads the home object.
     // The result is cached until that object changes, because a read scans its whole log, and every listing of members needs it.
     private async Task<HomeRecord> ReadAsync()
     {

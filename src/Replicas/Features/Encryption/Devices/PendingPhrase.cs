@@ -5,7 +5,7 @@ namespace Hhs.Actors.Node;
 /// <summary>An unfinished change of the recovery phrase. It is stored on this device until it is done, so that the change can resume after a crash.</summary>
 /// <param name="Person">The user key id of the new phrase.</param>
 /// <param name="From">The user key id of the old phrase.</param>
-/// <param name="FromHome">The id of the old phrase's home object (its list of devices and objects), or null if there was none.</param>
+/// <param name="FromHome">The id of the old phrase's home object, or null if there was none.</param>
 /// <param name="Moves">Whether objects are replaced by copies that the old phrase cannot decrypt.</param>
 internal sealed record PendingPhrase(KeyId Person, KeyId From, ContentHash? FromHome, bool Moves)
 {

@@ -23,7 +23,7 @@ internal sealed class PersonHome(IPersonHost host)
     private readonly HashSet<ContentHash> _objects = [];
     private readonly NewPrivateObjects _newObjects = new(host.Journal, withGroups: true);
     private readonly HashSet<ContentHash> _groups = [];
-    // The stored size of the home object (the user's list of objects) when it was last read. A different size shows that it has changed.
+    // The stored size of the home object when it was last read. A different size shows that it has changed.
     private long _bytesAtLastRead = -1;
     // The stored sizes of the objects that may lack a revocation, because the user is no member there. A manager can add the user again.
     private readonly Dictionary<ContentHash, long> _lackingRevocations = [];
@@ -37,13 +37,13 @@ internal sealed class PersonHome(IPersonHost host)
     // The name that this device had before it switched to another user or key. It is reused when the device registers its name again.
     private string? _name;
 
-    /// <summary>The id of the home object (the user's private list of devices and objects), or null if this device has none.</summary>
+    /// <summary>The id of the home object, or null if this device has none.</summary>
     public ContentHash? Id => _own.Home is [var create, ..] ? create.Hash : null;
 
     /// <summary>Whether this device fetches all of the user's private objects as soon as a peer has them. <c>hhs serve</c> turns this on.</summary>
     public bool FetchesAll { get; set; }
 
-    /// <summary>The private objects and groups on this device, except home objects (the internal lists of a user's devices and objects).</summary>
+    /// <summary>The private objects and groups on this device, except home objects.</summary>
     public IReadOnlyList<ContentHash> Objects => [.. PrivateObjects.WithGroupsIn(host.Journal).Except(PrivateObjects.HomesIn(host.Journal))];
 
     /// <summary>The helper that fetches the user's private objects from peers.</summary>
@@ -52,9 +52,7 @@ internal sealed class PersonHome(IPersonHost host)
     /// <summary>The helper that takes names away from a thief's objects.</summary>
     public PlantedNames PlantedNames => LazyInitializer.EnsureInitialized(ref field, () => new(host, this));
 
-    /// <summary>
-    /// Switches this device to the user of a recovery phrase. From then on it uses that user's home object (the private list of devices and objects).
-    /// </summary>
+    /// <summary>Switches this device to the user of a recovery phrase. From then on it uses that user's home object.</summary>
     /// <param name="words">The key of the recovery phrase.</param>
     /// <param name="withNewKey">Whether the device gets a new member key.</param>
     /// <param name="name">The device's current name, or null if it has none.</param>
@@ -64,7 +62,7 @@ internal sealed class PersonHome(IPersonHost host)
         await _gate.WaitAsync().ConfigureAwait(false);
         try
         {
-            // Remember the id of the previous user's home object (the list of devices and objects).
+            // Remember the id of the previous user's home object.
             // That object stays stored, because devices that have not switched to the new recovery phrase yet still sync it.
             if (Id is { } old && !_own.Known!.Value.Card.Person.Equals(words.PublicKey) && host.Journal.Contains(old, old))
                 host.Journal.PutSetting(StoreKeys.FormerHome + old, ReadOnlyMemory<byte>.Empty);
@@ -80,7 +78,7 @@ internal sealed class PersonHome(IPersonHost host)
     }
 
     /// <summary>
-    /// Records this device's private objects in the home object (the user's shared list of devices and objects).
+    /// Records this device's private objects in the home object.
     /// It also copies the user's device list into each of those private objects.
     /// </summary>
     /// <remarks>If there are no private objects and <see cref="FetchesAll"/> is false, no home object is created.</remarks>
@@ -138,7 +136,7 @@ internal sealed class PersonHome(IPersonHost host)
     }
 
     /// <summary>
-    /// Returns the home object (the user's private list of devices and objects), after syncing it with peers if there are any.
+    /// Returns the home object, after syncing it with peers if there are any.
     /// Returns null if it is not found.
     /// </summary>
     /// <param name="timeout">How long to wait for peers to deliver it, or null for the host's usual timeout.</param>
@@ -156,7 +154,7 @@ internal sealed class PersonHome(IPersonHost host)
     }
 
     /// <summary>
-    /// Reads the local copy of the home object (the user's private list of devices and objects), without waiting for peers.
+    /// Reads the local copy of the home object, without waiting for peers.
     /// The result is empty if there is no copy.
     /// </summary>
     public Task<HomeRecord> ReadAsync() => ReadAsync(Id);
@@ -168,7 +166,7 @@ internal sealed class PersonHome(IPersonHost host)
     public Task<HomeRecord> ReadHistoryAsync(ContentHash? id) => ReadAsync(id, HomeRecord.ReadHistoryAsync);
 
     /// <summary>
-    /// Writes fields to the home object (the user's private record of devices and objects), and removes the fields whose value is null.
+    /// Writes fields to the home object, and removes the fields whose value is null.
     /// Creates that object if it is not stored yet.
     /// </summary>
     /// <exception cref="HhsException">This device has no home object, or was revoked.</exception>
@@ -218,7 +216,7 @@ internal sealed class PersonHome(IPersonHost host)
     }
 
     /// <summary>
-    /// Records in the home object (the user's shared list of objects) that an object was deleted from this device.
+    /// Records in the home object that an object was deleted from this device.
     /// The object stays in the list while another device has it.
     /// </summary>
     /// <exception cref="HhsException">The home object could not be written.</exception>
@@ -307,7 +305,7 @@ internal sealed class PersonHome(IPersonHost host)
         var id = initialEntries[0].Hash;
         if (!host.Journal.Contains(id, id)) await host.ImportAsync(id, initialEntries).ConfigureAwait(false);
         var home = await host.FollowAsync(id).ConfigureAwait(false);
-        // If the home object (the user's list of devices and objects) was downloaded from a peer, it may not include this device yet.
+        // If the home object was downloaded from a peer, it may not include this device yet.
         // Then import the entries that add this device.
         if (!(await home.MembersAsync().ConfigureAwait(false)).Any(one => one.Devices.Contains(Device)))
             await host.ImportAsync(id, initialEntries).ConfigureAwait(false);
@@ -327,7 +325,7 @@ internal sealed class PersonHome(IPersonHost host)
         return _objects.Count > before;
     }
 
-    // Returns one field for each private object on this device, to be written into the home object (the user's shared list of objects).
+    // Returns one field for each private object on this device, to be written into the home object.
     private Literal.Map LocalObjectFields()
     {
         var names = new LocalNames(host.Journal).All.GroupBy(name => name.Id).ToDictionary(of => of.Key, of => of.First().Name);

@@ -15,7 +15,7 @@ namespace Hhs.Actors.Node;
 /// Source: docs/peer-to-peer/recovery.md.
 /// </remarks>
 /// <param name="host">The node or browser tab.</param>
-/// <param name="home">The home object (the user's private list of devices and objects) on that host.</param>
+/// <param name="home">The home object on that host.</param>
 internal sealed class PhraseChange(IPersonHost host, PersonHome home)
 {
     private readonly DeviceUser _own = new(host.Journal, host.Identity);
@@ -140,11 +140,11 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         return history.Of(Former).Any(field => field.Key == person && (_keys.Has(field.Device) || !isAnnounced));
     }
 
-    // Switches to the new phrase's home object (the user's private list of devices and objects).
+    // Switches to the new phrase's home object.
     // It copies the trustworthy fields from the old home object, and returns the contents of the new one.
     private async Task<HomeRecord> ChangeHomeAsync(SecretKey words, PendingPhrase pending, HomeRecord old)
     {
-        // Ask the peers for the new recovery phrase's home object (the user's list of devices and objects), because another device may have
+        // Ask the peers for the new recovery phrase's home object, because another device may have
         // created it already. Such a device normally announces the new phrase, and then the wait is longer.
         // Ask even without an announcement. A device cannot announce if a thief has revoked it, and an announcement can be missed if the
         // phrase was changed twice.
@@ -162,7 +162,7 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         return await home.ReadAsync().ConfigureAwait(false);
     }
 
-    // Returns whether a field of the old home object (the user's list of devices and objects) is copied to the new one.
+    // Returns whether a field of the old home object is copied to the new one.
     // Some fields redirect an object to its replacement.
     // A thief with the old recovery phrase could forge those, so they are copied only if this device wrote them.
     private bool IsCarriedOver(HomeField field, HomeRecord old) => field.Kind switch

@@ -1,8 +1,6 @@
 namespace Hhs.Actors.Node;
 
-/// <summary>
-/// Background task that keeps the home object (the user's private list of devices and objects) up to date while a node or browser tab runs.
-/// </summary>
+/// <summary>Background task that keeps the home object up to date while a node or browser tab runs.</summary>
 /// <remarks>It runs soon after a local change, and periodically to process changes from other devices.</remarks>
 /// <param name="home">The user's home object.</param>
 /// <param name="onError">Receives errors. The failed work is retried.</param>
@@ -19,7 +17,7 @@ internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> onErro
     /// <param name="stopped">Cancelled if the host of the objects stops by itself.</param>
     public void Start(CancellationToken stopped = default) => _running = RunAsync(CancellationTokenSource.CreateLinkedTokenSource(_end.Token, stopped).Token);
 
-    /// <summary>Asks the background task to update the home object (the user's private list of devices and objects) after a local change.</summary>
+    /// <summary>Asks the background task to update the home object after a local change.</summary>
     public void RequestUpdate()
     {
         _due.Release();
@@ -70,12 +68,10 @@ internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> onErro
         }
     }
 
-    /// <summary>
-    /// Updates the home object (the user's private list of devices and objects) now. Errors go to the <c>onError</c> callback, and are not thrown.
-    /// </summary>
+    /// <summary>Updates the home object now. Errors go to the <c>onError</c> callback, and are not thrown.</summary>
     public Task UpdateAsync() => TryAsync(() => home.UpdateAsync());
 
-    /// <summary>Records in the home object (the user's shared list of objects) that an object was deleted from this device.</summary>
+    /// <summary>Records in the home object that an object was deleted from this device.</summary>
     public Task RemoveObjectAsync(ContentHash id) => TryAsync(() => home.RemoveObjectAsync(id));
 
     private async Task<bool> TryAsync(Func<Task> work)

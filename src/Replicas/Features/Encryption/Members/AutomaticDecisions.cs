@@ -10,7 +10,7 @@ namespace Hhs.Actors.Objects;
 /// A removal or closing voids the entries that its author has not received, such as the join and the items of an honest guest.
 /// So a device decides only when its log has caught up with the peers. Source: docs/protocol/private.md#automatic-decisions.
 /// </remarks>
-internal static class MemberDecisions
+internal static class AutomaticDecisions
 {
     /// <summary>Returns true if this device has a decision to write.</summary>
     public static bool ArePending(MemberView members, DagVersion at)

@@ -157,7 +157,7 @@ internal static class LinkMessages
         public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
             why = default;
-            if (Scope == UpkeepScope.All || !MemberDecisions.ArePending(members, on())) return Payloads(members, on);
+            if (Scope == UpkeepScope.All || !AutomaticDecisions.ArePending(members, on())) return Payloads(members, on);
             if (Scope == UpkeepScope.Keys) why = WaitsForSync;
             var task = Scope == UpkeepScope.Keys ? members.KeyEntries(on) : members.UpkeepEntries(on);
             return WhileValid(task, members, on).Concat(VouchingEntry.IfNeeded(members, on));
@@ -168,7 +168,7 @@ internal static class LinkMessages
 
         private static IEnumerable<Literal.Map> Payloads(MemberView members, Func<DagVersion> on)
         {
-            var payloads = MemberDecisions.AboutMembers(members, on).Append(members.UpkeepEntries(on)).SelectMany(task => WhileValid(task, members, on));
+            var payloads = AutomaticDecisions.AboutMembers(members, on).Append(members.UpkeepEntries(on)).SelectMany(task => WhileValid(task, members, on));
             return members.SkipFinishedUpkeep(payloads, on()).Concat(VouchingEntry.IfNeeded(members, on));
         }
 
@@ -192,7 +192,7 @@ internal static class LinkMessages
         }
     }
 
-    /// <summary>Rejection of a command that leaves a removal or closing until the caller has synced. See <see cref="MemberDecisions"/>.</summary>
+    /// <summary>Rejection of a command that leaves a removal or closing until the caller has synced. See <see cref="AutomaticDecisions"/>.</summary>
     public static readonly Reject WaitsForSync = new(RejectCode.InvalidOperation, "a decision about members waits until the object has synced with a peer");
 
     /// <summary>Rejection for an invitation that is not in the local log. Its entry may still arrive.</summary>

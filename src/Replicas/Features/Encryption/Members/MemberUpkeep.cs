@@ -3,7 +3,7 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Upkeep of a private object's members: hands out missing keys, and writes the <see cref="MemberDecisions"/>.</summary>
+/// <summary>Upkeep of a private object's members: hands out missing keys, and writes the <see cref="AutomaticDecisions"/>.</summary>
 /// <remarks>
 /// The upkeep runs after a random delay, so that the members' devices do not all write the same entries.
 /// Decisions also wait until the log has caught up with a peer.

@@ -5,7 +5,7 @@ namespace Hhs.Actors.Node;
 /// <summary>Runs a private object's upkeep from outside the object, for callers that cannot wait for its timer.</summary>
 internal static class UpkeepCalls
 {
-    /// <summary>Hands out missing keys, and writes the <see cref="MemberDecisions"/> if the object has the entries of its peers.</summary>
+    /// <summary>Hands out missing keys, and writes the <see cref="AutomaticDecisions"/> if the object has the entries of its peers.</summary>
     /// <param name="handle">The private object.</param>
     /// <param name="isAfterSync">True if the caller has just waited for a sync, so that no further stage of a long download can follow.</param>
     /// <param name="cancel">Cancels the wait.</param>

@@ -3,7 +3,7 @@ namespace Hhs.Actors.Objects;
 /// <summary>The tasks that one run of a private object's upkeep may do.</summary>
 internal enum UpkeepScope
 {
-    /// <summary>Keys, and all <see cref="MemberDecisions"/>. The log must have caught up with the peers.</summary>
+    /// <summary>Keys, and all <see cref="AutomaticDecisions"/>. The log must have caught up with the peers.</summary>
     All,
 
     /// <summary>Only keys. The run ends with a refusal if a decision is pending, so that the caller repeats it after a sync.</summary>

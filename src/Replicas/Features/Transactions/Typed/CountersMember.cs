@@ -7,7 +7,7 @@ using Hhs.Model.Types.Space;
 namespace Hhs.Actors.Collections;
 
 /// <summary>
-/// A group of counters in a space, one for each key, such as the stock of each article.
+/// A set of counters in a space, one for each key, such as the stock of each article.
 /// Concurrent transactions on one counter all take effect, as long as their conditions hold.
 /// </summary>
 /// <remarks>

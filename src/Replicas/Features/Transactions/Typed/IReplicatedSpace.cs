@@ -36,7 +36,7 @@ public interface IReplicatedSpace<T> where T : class
     /// <summary>Reads all members at one version: <c>(shop, now) => (now.ItemOf(shop.Articles, "pen"), now.ValueOf(shop.Stock, "pen"))</c>.</summary>
     Task<TResult> ReadAsync<TResult>(Func<T, SpaceSnapshot, TResult> read, CancellationToken cancel = default);
 
-    /// <summary>Returns the totals of a group of counters by key. Select the group with a function such as <c>shop => shop.Stock</c>.</summary>
+    /// <summary>Returns the totals of a set of counters by key. Select the set with a function such as <c>shop => shop.Stock</c>.</summary>
     Task<IReadOnlyDictionary<string, long>> ReadAsync(Func<T, CountersMember> counters, CancellationToken cancel = default);
 
     /// <summary>Returns the items of one map. Items that cannot be deserialized are omitted.</summary>

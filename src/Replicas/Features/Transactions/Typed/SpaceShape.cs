@@ -141,7 +141,7 @@ internal sealed class SpaceShape<T> where T : class
 
     /// <summary>Describes one type of constructor parameter: how to create its member in the space, and how to build the argument.</summary>
     /// <param name="Create">
-    /// Builds the member's create payload from a seed. Null for a group of counters, because each counter is added when its key is first used.
+    /// Builds the member's create payload from a seed. Null for a set of counters, because each counter is added when its key is first used.
     /// </param>
     /// <param name="Make">Builds the constructor argument from the member's name.</param>
     private sealed record Kind(Func<string, Literal.Map>? Create, Func<string, NamedMembers, object> Make)

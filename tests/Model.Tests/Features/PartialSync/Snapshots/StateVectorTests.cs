@@ -39,13 +39,13 @@ public sealed class StateVectorTests
     public void The_signed_snapshot_vector_is_accepted_and_altered_copies_are_refused()
     {
         var claim = (Literal.Map)File["claim"]!;
-        Assert.True(StateClaim.TryRead(claim, out _, out var why), why.ToString());
+        Assert.True(SignedSnapshot.TryRead(claim, out _, out var why), why.ToString());
         var state = (Literal.Map)claim["state"]!;
         foreach (var other in (Literal.Map[])[
             claim.With("state", state.With("entries", 4)), claim.With("state", state.With("more", 1)), claim.With("signature", Convert.ToBase64String(new byte[64])),
             claim.With("author", state["object"]!), claim.Without("publicKey"), claim.With("more", 1)])
         {
-            Assert.False(StateClaim.TryRead(other, out _, out _), other.ToString());
+            Assert.False(SignedSnapshot.TryRead(other, out _, out _), other.ToString());
         }
     }
 

@@ -24,7 +24,7 @@ internal sealed class StepCheck(Club club, ClubPeer peer)
         if ((now.Head, now.Forks) != (_seen.Head, _seen.Forks)) club.Trace($"{peer.Name} is at {head.Number} {head.Kind} {head.Id.Short}, with {forks} forks");
         _seen = now;
         new ErasureCheck(club).NoteTransactions(replica);
-        bool hasForked = forks > 0 || replica.Roster.Reigns.Any(reign => reign.Detail is DecisionDetail.Reign { IsRepair: true });
+        bool hasForked = forks > 0 || replica.Roster.Reigns.Any(reign => reign.Detail is SealDetail.Reign { IsRepair: true });
         if (hasForked && !club.WasSealerRestored) return new("fork", $"{peer.Name} knows of a fork, but the sealer was never restored");
         return Final.Look(group) ?? _changes?.Look(group);
     }
