@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using Hhs.Actors.Journal;
+using Hhs.Sqlite;
 
 namespace Hhs.Bench.Peers;
 

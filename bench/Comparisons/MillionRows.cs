@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
+using Hhs.Sqlite;
 
 namespace Hhs.Bench.Peers;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
+using Hhs.Sqlite;
 
 namespace Hhs.Bench.Peers;
 

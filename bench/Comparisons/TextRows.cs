@@ -1,9 +1,9 @@
 using System.Diagnostics;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
+using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
 namespace Hhs.Bench.Peers;
 

@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Model.Json;

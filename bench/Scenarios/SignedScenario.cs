@@ -1,9 +1,11 @@
 using System.Diagnostics;
 using System.Globalization;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -12,6 +14,7 @@ using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Set;
+using Hhs.Sqlite;
 
 namespace Hhs.Bench;
 

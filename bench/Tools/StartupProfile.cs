@@ -1,11 +1,11 @@
 using System.Diagnostics.Tracing;
 using System.Reflection;
 using System.Reflection.Emit;
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
+using Hhs.Sqlite;
 
 namespace Hhs.Bench;
 

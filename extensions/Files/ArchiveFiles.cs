@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using Hhs.Actors.Node;
-using Hhs.Files.Archives;
+using Hhs.Replicas;
 
 namespace Hhs.Files;
 

@@ -1,5 +1,6 @@
 using Hhs.Actors;
-using Hhs.Actors.Journal;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
 namespace Hhs.Files;
 

@@ -1,14 +1,12 @@
 using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Files.Exporting;
-using Hhs.Files.Reading;
-using Hhs.Files.Writing;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Files;
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Serialization;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 

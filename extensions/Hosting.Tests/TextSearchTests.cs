@@ -1,6 +1,7 @@
 using System.Linq.Expressions;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests;
 

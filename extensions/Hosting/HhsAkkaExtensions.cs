@@ -1,5 +1,5 @@
+using Hhs.Actors;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Hosting;
 
 namespace Akka.Hosting;

@@ -1,7 +1,7 @@
-using Hhs.Actors.Collections;
-using Hhs.Actors.Configuration;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Hosting;
+using Hhs.Replicas;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Hosting;

@@ -1,6 +1,5 @@
 using Akka.Configuration;
-using Hhs.Actors.Configuration;
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Hhs.Actors.Settings;
 using Microsoft.Extensions.Configuration;
 

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Hhs.Actors;
-using Hhs.Actors.Telemetry;
 using Microsoft.Extensions.Logging;
 using LogLevel = Akka.Event.LogLevel;
 

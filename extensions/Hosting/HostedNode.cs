@@ -1,9 +1,9 @@
 using Akka.Actor.Setup;
 using Akka.Hosting;
-using Hhs.Actors.Collections;
+using Hhs.Actors;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;

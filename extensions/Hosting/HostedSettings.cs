@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
-using Hhs.Actors.Configuration;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
 using Microsoft.Extensions.Configuration;

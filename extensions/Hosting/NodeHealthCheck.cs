@@ -1,3 +1,4 @@
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

@@ -1,8 +1,9 @@
 using System.Text.Json.Serialization;
+using Hhs.Actors;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Spaces;
 using Hhs.Hosting;
+using Hhs.Replicas;
 
 namespace Microsoft.Extensions.DependencyInjection;
 

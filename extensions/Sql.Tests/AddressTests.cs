@@ -1,6 +1,5 @@
 using Hhs.Actors.Journal.Postgres;
 using Hhs.Actors.Node;
-using Hhs.Sql.Postgres;
 using Npgsql;
 
 namespace Hhs.Sql.Tests;

@@ -1,8 +1,6 @@
 using System.Text.Json;
-using Hhs.Actors.Collections;
 using Hhs.Model.Json;
-using Hhs.Sql.Postgres;
-using Hhs.Sql.Sqlite;
+using Hhs.Replicas;
 
 namespace Hhs.Sql.Tests;
 

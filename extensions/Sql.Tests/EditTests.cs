@@ -5,7 +5,7 @@ using Hhs.Actors.Tests;
 using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
-using Hhs.Sql.Kept;
+using Hhs.Replicas;
 using Microsoft.Data.Sqlite;
 
 namespace Hhs.Sql.Tests;

@@ -1,4 +1,4 @@
-using Hhs.Actors.Journal.Postgres;
+using Hhs.Actors;
 using Npgsql;
 
 namespace Hhs.Sql.Tests;

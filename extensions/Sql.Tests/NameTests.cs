@@ -1,7 +1,8 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Spaces;
+using Hhs.Model;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 using Hhs.Sql.Tests.Typed;
 
 namespace Hhs.Sql.Tests;

@@ -3,7 +3,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Set;
-using Hhs.Sql.Sqlite;
+using Hhs.Replicas;
 
 namespace Hhs.Sql.Tests;
 

@@ -1,9 +1,9 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 

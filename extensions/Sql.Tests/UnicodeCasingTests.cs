@@ -1,4 +1,3 @@
-using Hhs.Sql.Sqlite;
 using Microsoft.Data.Sqlite;
 
 namespace Hhs.Sql.Tests;

@@ -1,7 +1,5 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Sql.Kept;
+using Hhs.Replicas;
 
 namespace Hhs.Sql;
 

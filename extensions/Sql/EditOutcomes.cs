@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Hhs.Sql.Kept;
 
 namespace Hhs.Sql;
 

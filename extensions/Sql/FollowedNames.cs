@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Node;
-using Hhs.Sql.Kept;
+using Hhs.Replicas;
 
 namespace Hhs.Sql;
 

@@ -1,6 +1,6 @@
-using Hhs.Actors.Node;
+using Hhs.Actors;
+using Hhs.Replicas;
 using Hhs.Sql;
-using Hhs.Sql.Postgres;
 using Microsoft.Extensions.Hosting;
 
 namespace Microsoft.Extensions.DependencyInjection;

@@ -1,6 +1,6 @@
 using System.Data.Common;
+using Hhs.Actors;
 using Hhs.Actors.Node;
-using Hhs.Sql.Postgres;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 

@@ -1,8 +1,9 @@
 using System.Data.Common;
+using Hhs.Actors;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Sql.Sqlite;
+using Hhs.Replicas;
 using Microsoft.Data.Sqlite;
 
 namespace Hhs.Sql;

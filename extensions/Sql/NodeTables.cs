@@ -1,9 +1,7 @@
 using System.Data.Common;
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Hhs.Actors.Node;
-using Hhs.Sql.Kept;
-using Hhs.Sql.Postgres;
-using Hhs.Sql.Sqlite;
+using Hhs.Replicas;
 using Microsoft.Data.Sqlite;
 
 namespace Hhs.Sql;

@@ -1,7 +1,6 @@
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
-using Hhs.Sql.Kept;
 
 namespace Hhs.Sql;
 

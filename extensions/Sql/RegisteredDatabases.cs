@@ -2,11 +2,10 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Sql.Kept;
-using Hhs.Sql.Postgres;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
 namespace Hhs.Sql;
 

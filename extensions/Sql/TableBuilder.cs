@@ -1,9 +1,6 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Types.Space;
-using Hhs.Sql.Kept;
+using Hhs.Replicas;
 
 namespace Hhs.Sql;
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Node;
-using Hhs.Sql.Kept;
 
 namespace Hhs.Sql;
 

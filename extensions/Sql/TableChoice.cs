@@ -1,6 +1,7 @@
 using System.Linq.Expressions;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
 namespace Hhs.Sql;
 

@@ -1,5 +1,5 @@
 using Hhs.Actors.Node;
-using Hhs.Sql.Kept;
+using Hhs.Replicas;
 
 namespace Hhs.Sql;
 

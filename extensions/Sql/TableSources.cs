@@ -1,7 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Parts;
-using Hhs.Sql.Kept;
+using Hhs.Replicas;
 
 namespace Hhs.Sql;
 

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Hhs.Sql.Kept;
 
 namespace Hhs.Sql;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Sql.Kept;
 
 namespace Hhs.Sql;
 

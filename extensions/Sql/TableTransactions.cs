@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Hhs.Actors.Node;
-using Hhs.Sql.Kept;
 
 namespace Hhs.Sql;
 

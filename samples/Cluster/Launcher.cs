@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 
 /// <summary>Starts a temporary database and three processes of this app. In production, your service manager does that.</summary>
 internal static class Launcher

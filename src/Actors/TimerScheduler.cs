@@ -4,7 +4,7 @@ using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Event;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Akka scheduler that runs all timers on one thread, which sleeps until the next timer is due.</summary>
 /// <remarks>Akka's own scheduler polls a hundred times per second, which would be most of the work of an idle node.</remarks>

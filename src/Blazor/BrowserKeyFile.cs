@@ -1,5 +1,5 @@
-using Hhs.Actors.Journal;
-using Hhs.Peer.Store;
+using Hhs.Loop;
+using Hhs.Replicas;
 
 namespace Hhs.Blazor;
 

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
-using Hhs.Actors.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Blazor;
 

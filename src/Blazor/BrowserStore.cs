@@ -1,9 +1,8 @@
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
-using Hhs.Peer.App;
-using Hhs.Peer.Store;
+using Hhs.Loop;
+using Hhs.Replicas;
 using Hhs.Tab;
 
 namespace Hhs.Blazor;

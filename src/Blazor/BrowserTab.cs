@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
-using Hhs.Actors.Objects;
+using Hhs.Loop;
 using Hhs.Peer;
-using Hhs.Peer.App;
+using Hhs.Replicas;
 using Hhs.Tab;
 
 namespace Hhs.Blazor;

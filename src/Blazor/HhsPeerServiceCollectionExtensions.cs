@@ -1,7 +1,4 @@
-using Hhs.Blazor;
 using Hhs.Peer;
-using Hhs.Peer.App;
-using Hhs.Tab;
 
 namespace Microsoft.Extensions.DependencyInjection;
 

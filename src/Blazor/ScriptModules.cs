@@ -2,9 +2,10 @@ using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
 using Hhs.Groups;
+using Hhs.Tab;
 
 // The classes that this project shares with src/Tab find the names of their modules in their own namespace.
-namespace Hhs.Tab;
+namespace Hhs.Blazor;
 
 /// <summary>Loads the package's scripts, once for each page.</summary>
 [SupportedOSPlatform("browser")]

@@ -1,5 +1,5 @@
+using Hhs.Loop;
 using Hhs.Peer;
-using Hhs.Peer.Store;
 
 namespace Hhs.Blazor;
 

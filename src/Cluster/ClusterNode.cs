@@ -3,9 +3,6 @@ using Akka.Configuration;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Cluster.Placement;
-using Hhs.Cluster.Remoting;
-using Hhs.Cluster.Singletons;
 
 namespace Hhs.Cluster;
 

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
-using Hhs.Cluster.Placement;
 
 namespace Hhs.Cluster;
 

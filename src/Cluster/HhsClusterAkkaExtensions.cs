@@ -1,10 +1,7 @@
 using Akka.Configuration;
-using Hhs.Actors.Configuration;
+using Hhs.Actors;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Cluster;
-using Hhs.Cluster.Journal;
-using Hhs.Cluster.Remoting;
 using Microsoft.Extensions.Configuration;
 
 namespace Akka.Hosting;

@@ -1,8 +1,8 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Peer;
 using Hhs.Peer.Sessions;
 
-namespace Hhs.Peer;
+namespace Hhs.Loop;
 
 /// <summary>The login at an app's server, as the peer sees it. The client is in <c>extensions/Login</c>, and also adds hooks to the objects.</summary>
 /// <remarks>Code that also runs without a login uses only this interface, so that such an app or page never loads the login's assembly.</remarks>

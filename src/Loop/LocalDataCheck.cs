@@ -1,11 +1,8 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Peer.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Peer;
+namespace Hhs.Loop;
 
 /// <summary>Finds objects and files that no peer may have, before a sign-out deletes the store. The login checks its server's collections itself.</summary>
 internal sealed class LocalDataCheck(OpenObjects objects, Device device, Predicate<ContentHash> isOfServer)

@@ -1,21 +1,15 @@
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Parts;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
 using Hhs.Groups;
-using Hhs.Peer.Objects;
 using Hhs.Peer.Sessions;
-using Hhs.Protocols.Invitation;
-using Hhs.Protocols.Presence;
+using Hhs.Protocols;
 using Hhs.Protocols.Relay;
+using Hhs.Replicas;
 
-namespace Hhs.Peer;
+namespace Hhs.Loop;
 
 /// <summary>
 /// A complete peer on one event loop, without actors. It stores objects in a journal, validates every entry, and syncs with other peers.

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Peer;
+namespace Hhs.Loop;
 
 /// <summary>Manages the local names under which a web page stores its objects. It also stores the peers to dial again after a restart.</summary>
 /// <remarks>Until an object has been written to, another object can take over its name.</remarks>

@@ -1,8 +1,7 @@
 using Hhs.Actors.Objects;
-using Hhs.Peer.Objects;
-using Hhs.Peer.Sessions;
+using Hhs.Replicas;
 
-namespace Hhs.Peer;
+namespace Hhs.Loop;
 
 /// <summary>Passes a handle's request to its object. Reading or writing the contents keeps the object loaded, but maintenance does not.</summary>
 internal static class RequestRouter

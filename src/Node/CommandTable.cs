@@ -1,14 +1,3 @@
-using Hhs.Node.Commands.Files;
-using Hhs.Node.Commands.Groups;
-using Hhs.Node.Commands.Inspection;
-using Hhs.Node.Commands.Members;
-using Hhs.Node.Commands.Nodes;
-using Hhs.Node.Commands.Objects;
-using Hhs.Node.Commands.Parts;
-using Hhs.Node.Commands.Spaces;
-using Hhs.Node.Demo;
-using Hhs.Node.Demo.Nodes;
-
 namespace Hhs.Node;
 
 /// <summary>The registry of all commands of <c>hhs</c>. Parsing, help and forwarding to a running node all read this table.</summary>

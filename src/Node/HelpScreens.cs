@@ -1,6 +1,5 @@
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
-using Hhs.Node.Commands;
 
 namespace Hhs.Node;
 

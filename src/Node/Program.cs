@@ -1,8 +1,6 @@
 using System.CommandLine.Invocation;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Transport;
-using Hhs.Node.Commands;
-using Hhs.Node.Control;
 
 namespace Hhs.Node;
 

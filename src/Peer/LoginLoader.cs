@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using Hhs.Login;
+using Hhs.Loop;
 
 namespace Hhs.Peer;
 

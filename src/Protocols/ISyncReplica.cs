@@ -1,5 +1,5 @@
 using System.Diagnostics;
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Read-only view of an object's local replica, as the sync protocol needs it.</summary>
 /// <remarks>
@@ -30,7 +30,7 @@ internal interface ISyncReplica
     bool TryReadPayload(ContentHash entry, out ReadOnlyMemory<byte> json);
 
     /// <summary>The canonical JSON form over which the object's payloads must be hashed, or null if both supported forms are accepted.</summary>
-    internal Spelling? Spelling => Model.Json.Spelling.Ours;
+    internal Spelling? Spelling => Hhs.Model.Spelling.Ours;
 
     /// <summary>Whether the object is an attachment. Each entry of an attachment can take seconds on a slow connection.</summary>
     internal bool IsAttachment => false;

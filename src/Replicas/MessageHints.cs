@@ -1,4 +1,4 @@
-namespace Hhs.Actors;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Advice in error messages, as constants that the command-line tool can search for.

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Hhs.Actors;
+namespace Hhs.Replicas;
 
 /// <summary>A reference that no serializer follows. A message holds its handle, store or key in it, so that a copy of the message has none.</summary>
 /// <remarks>Hyperion copies all fields, even those with <see cref="NonSerializedAttribute"/>. So this class has no field of its own.</remarks>

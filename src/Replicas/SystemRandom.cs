@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 
-namespace Hhs.Actors.Settings;
+namespace Hhs.Replicas;
 
 /// <summary>The operating system's cryptographic random number generator, for code that takes its randomness as a parameter.</summary>
 internal sealed class SystemRandom : IRandomSource

@@ -2,11 +2,10 @@ using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
 using Hhs.Groups;
+using Hhs.Loop;
 using Hhs.Peer;
-using Hhs.Peer.Calls;
-using Hhs.Peer.Store;
+using Hhs.Replicas;
 
 [assembly: SupportedOSPlatform("browser")]
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices.JavaScript;
 using System.Threading.Channels;
-using Hhs.Peer.Sessions;
+using Hhs.Loop;
 
 namespace Hhs.Tab;
 

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
-using Hhs.Model.Types.Authority;
 
 namespace Hhs.Tab;
 

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
-using Hhs.Peer.Store;
+using Hhs.Loop;
 
 namespace Hhs.Tab;
 

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices.JavaScript;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
 namespace Hhs.Tab;
 

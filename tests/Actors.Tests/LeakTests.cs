@@ -2,10 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Mesh;
 using Hhs.Actors.Tests.Passivation;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Tests;
 

@@ -12,7 +12,7 @@ public sealed class ActorTreeTests
         var sets = await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => cluster[0].Objects.CreateAsync<SetHandle>()));
         var trees = cluster.Nodes.Select(node => node.Actors("objects")!).ToArray();
         var objects = trees.SelectMany(tree => tree.Children.Single(child => child.Name == "registry").Children).Select(child => child.Name).Where(name => name != "sleepers");
-        Assert.Equal(sets.Select(set => Placement.ObjectMessageExtractor.NameOf(set.Id)).Order(StringComparer.Ordinal), objects.Order(StringComparer.Ordinal));
+        Assert.Equal(sets.Select(set => ObjectMessageExtractor.NameOf(set.Id)).Order(StringComparer.Ordinal), objects.Order(StringComparer.Ordinal));
         Assert.All(trees.SelectMany(All), actor => Assert.NotNull(actor.Age));   // one without has not told what it is for
         Assert.NotNull(cluster[0].Actors("/system/sharding/objects"));
     }

@@ -1,13 +1,14 @@
 using Akka.Actor;
+using Hhs.Actors;
 using Hhs.Actors.Discovery;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tracker;
 using Hhs.Actors.Transport;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Handshake;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests;
 

@@ -1,7 +1,5 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Hhs.Cluster.Sessions;
-using Hhs.Cluster.Wire;
 
 namespace Hhs.Cluster.Tests;
 

@@ -4,10 +4,10 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
-using Hhs.Cluster.Members;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Set;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests;
 

@@ -7,8 +7,6 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.DistributedData;
 using Akka.Remote;
-using Hhs.Actors.Settings;
-using Hhs.Cluster.Remoting;
 
 namespace Hhs.Cluster.Tests;
 

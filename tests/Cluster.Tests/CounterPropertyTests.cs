@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Tests;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests;
 

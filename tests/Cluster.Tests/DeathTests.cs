@@ -1,11 +1,10 @@
 using Akka.Actor;
 using Akka.Remote;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Tests;
+using Hhs.Model;
 using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Actors.Settings;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests;
 

@@ -5,7 +5,6 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
 using Hhs.Model;
@@ -15,12 +14,10 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
-using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests;
 

@@ -2,13 +2,13 @@ using System.Numerics;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
+using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests;
 

@@ -4,7 +4,6 @@ using Akka.Actor;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Tests;
-using Hhs.Cluster.Placement;
 using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Tests;

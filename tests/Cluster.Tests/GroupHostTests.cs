@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Tests;
-using Hhs.Model.Types.Groups;
+using Hhs.Model;
 using Hhs.Peer.Tests.Groups;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests;
 

@@ -1,6 +1,5 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Spaces;
-using Hhs.Actors.Tests;
 
 namespace Hhs.Cluster.Tests;
 

@@ -1,4 +1,4 @@
-using Hhs.Actors.Node;
+using Hhs.Actors;
 using Hhs.Actors.Tests;
 
 namespace Hhs.Cluster.Tests;

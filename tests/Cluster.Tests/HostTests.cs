@@ -8,6 +8,7 @@ using Hhs.Cluster.Tests.Remoting;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Set;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests;
 
@@ -97,7 +98,7 @@ public sealed class HostTests
     }
 
     private static async Task<bool> IsAtAsync(ActorSystem system, string node, ContentHash id) =>
-        await ActorLookup.FindAsync(system, $"/user/{node}/objects/registry/{Placement.ObjectMessageExtractor.NameOf(id)}") is not null;
+        await ActorLookup.FindAsync(system, $"/user/{node}/objects/registry/{ObjectMessageExtractor.NameOf(id)}") is not null;
 
     private sealed class Host : ReceiveActor
     {

@@ -1,12 +1,12 @@
 using Akka.Actor;
-using Hhs.Actors.Mesh;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Relay;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Relay;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests;
 

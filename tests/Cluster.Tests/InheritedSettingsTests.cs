@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
-using Hhs.Actors.Settings;
+using Hhs.Actors;
 
 namespace Hhs.Cluster.Tests;
 

@@ -1,7 +1,8 @@
-using Hhs.Actors.Attachments;
+using Hhs.Actors;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests;
 

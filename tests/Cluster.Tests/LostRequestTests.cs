@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Hhs.Actors.Node;
+using Hhs.Actors;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 

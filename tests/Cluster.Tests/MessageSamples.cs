@@ -1,19 +1,12 @@
+using Hhs.Actors;
 using Hhs.Actors.Discovery;
-using Hhs.Actors.Node;
-using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Relay;
-using Hhs.Actors.Singletons;
-using Hhs.Actors.Tracker;
-using Hhs.Cluster.Wire;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Protocols;
-using Hhs.Protocols.Mux;
 using Hhs.Protocols.Relay;
-using Hhs.Protocols.Session;
 
 namespace Hhs.Cluster.Tests;
 
@@ -47,7 +40,7 @@ internal static class MessageSamples
         ObjectProtocol.FollowLost.Instance, new ObjectProtocol.Grew(Id, 77, []),
         new ToEntity(Id, new Join(Id, 9, new("session-1"), new KeyId(Other), PeerKind.Native)),
         new ToEntity(Id, new ObjectsProtocol.Create(Literal.Map.Of(("type", "x"), ("deep", new Literal.Array(true, 1.5, "ü"))))),
-        new ToEntity(Id, new ObjectsProtocol.Create(Literal.Map.Of(("type", "hhs/x"))) { Rules = Model.Types.RuleSet.Newest }),
+        new ToEntity(Id, new ObjectsProtocol.Create(Literal.Map.Of(("type", "hhs/x"))) { Rules = RuleSet.Newest }),
         new ToEntity(Id, new ObjectsProtocol.Drop(Id)),
         new ToEntity(Id, new ObjectsProtocol.Follow(Id, Other)), new ToEntity(Id, new ObjectsProtocol.Follow(Id)),
         new ToEntity(Id, new ObjectsProtocol.Open(Id)), new ToEntity(Id, new ObjectsProtocol.Open(Id) { PiecesMax = 16_384 }),
@@ -59,7 +52,7 @@ internal static class MessageSamples
     public static readonly ISingletonMessage[] OfSingletons =
     [
         new AnnouncerProtocol.Here(["ws://one.example:1", "wss://one.example"], ["wss://tracker.example"]),
-        new Actors.Node.AttachmentNews.Told(Actors.Attachments.AttachmentEvent.Open, Id, 1L << 30),
+        new AttachmentNews.Told(Hhs.Replicas.AttachmentEvent.Open, Id, 1L << 30),
         new RelayDeskProtocol.Answered(Id, new(Other)), new RelayDeskProtocol.Asked(Id, new(Other)), new RelayDeskProtocol.Follow(Id, Other), new RelayDeskProtocol.Grew(Id, 1L << 40),
         new RelayDeskProtocol.Answered(Id, new(Other), RelayLimit.BytesPerKey),
         new RelayProtocol.Hosted([]) { Refused = [new(new(Id), RelayLimit.Objects, DateTimeOffset.UnixEpoch)] },

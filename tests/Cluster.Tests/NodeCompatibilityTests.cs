@@ -1,11 +1,9 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
-using Hhs.Cluster.Members;
-using Hhs.Cluster.Placement;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests;
 

@@ -5,13 +5,12 @@ using Akka.Configuration;
 using FsCheck;
 using FsCheck.Fluent;
 using Hhs.Actors.Objects;
-using Hhs.Cluster.Wire;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests;
 
@@ -112,6 +111,7 @@ public sealed class NodeMessageFormatsTests : IDisposable
     [InlineData(typeof(Uri))]
     [InlineData(typeof(FileInfo))]
     [InlineData(typeof(SecretKey))]
+    [InlineData(typeof(Hhs.Replicas.UploadSpool))]
     [InlineData(typeof(Hhs.Actors.Node.HhsNode))]
     [InlineData(typeof(List<Uri>))]
     [InlineData(typeof(Dictionary<string, FileInfo[]>))]

@@ -1,8 +1,8 @@
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 
 namespace Hhs.Cluster.Tests;
 

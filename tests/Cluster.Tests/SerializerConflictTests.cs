@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Serialization;
-using Hhs.Cluster.Wire;
 
 namespace Hhs.Cluster.Tests;
 

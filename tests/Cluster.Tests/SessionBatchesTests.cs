@@ -3,13 +3,11 @@ using Akka.Actor;
 using Akka.Configuration;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Tests;
-using Hhs.Cluster.Sessions;
-using Hhs.Cluster.Wire;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Protocols;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Cluster.Tests;
 

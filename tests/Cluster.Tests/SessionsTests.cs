@@ -3,8 +3,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Tests;
-using Hhs.Cluster.Sessions;
-using Hhs.Cluster.Wire;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;

@@ -1,13 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Hhs.Actors.Discovery;
-using Hhs.Actors.Node;
-using Hhs.Actors.Relay;
-using Hhs.Actors.Singletons;
-using Hhs.Actors.Tracker;
-using Hhs.Cluster.Wire;
-using Hhs.Model.Hashing;
-using Hhs.Protocols.Relay;
+using Hhs.Actors;
 
 namespace Hhs.Cluster.Tests;
 

@@ -1,10 +1,9 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests;
 

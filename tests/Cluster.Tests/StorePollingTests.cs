@@ -1,13 +1,12 @@
 using System.Diagnostics;
 using Akka.Configuration;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Set;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests;
 

@@ -7,6 +7,7 @@ using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests;
 
@@ -49,7 +50,7 @@ internal sealed class TestCluster : IAsyncDisposable
 
     /// <summary>Whether the object has an actor at this node.</summary>
     public static async Task<bool> HasAsync(HhsNode node, ContentHash id) =>
-        await ActorLookup.FindAsync(node.System, $"/user/hhs/objects/registry/{Placement.ObjectMessageExtractor.NameOf(id)}") is not null;
+        await ActorLookup.FindAsync(node.System, $"/user/hhs/objects/registry/{ObjectMessageExtractor.NameOf(id)}") is not null;
 
     /// <summary>How many objects this node has, awake or not. None before its region has started, which a node does not wait for.</summary>
     public static async Task<int> EntitiesAtAsync(HhsNode node) => !ClusterSharding.Get(node.System).ShardTypeNames.Contains("objects") ? 0 : (await ClusterSharding.Get(node.System).ShardRegion("objects")

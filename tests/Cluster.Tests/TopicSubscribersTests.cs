@@ -1,4 +1,3 @@
-using Hhs.Cluster.Sessions;
 using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Tests;

@@ -1,6 +1,7 @@
-using Hhs.Actors.Attachments;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests;
 

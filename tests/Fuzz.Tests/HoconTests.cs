@@ -1,4 +1,4 @@
-using Hhs.Actors.Configuration;
+using Hhs.Actors;
 
 namespace Hhs.Fuzz.Tests;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Hhs.Model;
 using Hhs.Model.Json;
 
 namespace Hhs.Fuzz.Tests;

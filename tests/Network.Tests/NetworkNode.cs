@@ -1,4 +1,4 @@
-using Hhs.Node.Demo.Nodes;
+using Hhs.Node;
 
 namespace Hhs.Network.Tests;
 

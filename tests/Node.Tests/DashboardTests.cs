@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Hhs.Node.Demo.Clusters;
 using Npgsql;
 
 namespace Hhs.Node.Tests;

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Threading.Channels;
-using Hhs.Node.Output;
 
 [assembly: AssemblyFixture(typeof(Hhs.Node.Tests.InProcess.ConsoleRedirection))]
 

@@ -1,12 +1,13 @@
 using System.Text.Json;
 using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
-using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
 namespace Hhs.Node.Tests;
 

@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Net;
 using System.Text.Json;
-using Hhs.Node.Health;
 using Microsoft.AspNetCore.Http;
 
 namespace Hhs.Node.Tests;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Tests;
 

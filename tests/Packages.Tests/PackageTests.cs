@@ -80,7 +80,7 @@ public sealed partial class PackageTests(Packed packed)
 
     [Theory]
     [InlineData("Hhs.Model", "Hhs.Model.Types.Set.SetOptions")]
-    [InlineData("Hhs.Protocols", "Hhs.Protocols.Invitation.InvitationCodec")]
+    [InlineData("Hhs.Protocols", "Hhs.Protocols.InvitationCodec")]
     [InlineData("Hhs.Actors", "Hhs.Actors.Node.HhsNode")]
     [InlineData("Hhs.Peer", "Hhs.Peer.HhsPeer")]
     [InlineData("Hhs.Blazor", "Microsoft.Extensions.DependencyInjection.HhsPeerServiceCollectionExtensions")]

@@ -62,7 +62,7 @@ public sealed partial class SampleTests(Packed packed)
     {
         string sample = Code().Match(Repository.Tests.Repository.Read("src/Cluster/README.md")).Groups["code"].Value;
         // In place of a database server.
-        const string Store = """(Hhs.Actors.Journal.IJournal)Activator.CreateInstance(Type.GetType("Hhs.Actors.Journal.MemoryJournal, Hhs.Replicas")!)!""";
+        const string Store = """(Hhs.Actors.Journal.IJournal)Activator.CreateInstance(Type.GetType("Hhs.Replicas.MemoryJournal, Hhs.Replicas")!)!""";
         string program = sample.Replace("FromConfig(config)", $"FromConfig(config) with {{ Store = {Store} }}", StringComparison.Ordinal);
         Assert.NotEqual(sample, program);
         packed.Outside.Write("ClusterApp/hhs.conf", """

@@ -1,12 +1,11 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
-using Hhs.Peer.Tests.Store;
+using Hhs.Loop;
 using Hhs.Model;
 using Hhs.Model.Types.Counter;
-using Hhs.Peer;
-using Hhs.Peer.Store;
-using Hhs.Protocols.Invitation;
+using Hhs.Peer.Tests.Store;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests;
 

@@ -1,20 +1,16 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
-using Hhs.Peer.Tests.Store;
+using Hhs.Loop;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
-using Hhs.Peer;
-using Hhs.Peer.Sessions;
-using Hhs.Peer.Store;
-using Hhs.Protocols.Invitation;
+using Hhs.Peer.Tests.Store;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests;
 

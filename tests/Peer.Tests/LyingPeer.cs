@@ -1,17 +1,12 @@
 using System.Threading.Channels;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Settings;
+using Hhs.Loop;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Peer.Sessions;
-using Hhs.Protocols.Channel;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Pool;
-using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests;
 

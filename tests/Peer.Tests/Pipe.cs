@@ -1,5 +1,5 @@
 using System.Threading.Channels;
-using Hhs.Peer.Sessions;
+using Hhs.Loop;
 
 namespace Hhs.Peer.Tests;
 

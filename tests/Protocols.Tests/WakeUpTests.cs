@@ -3,7 +3,6 @@ using Hhs.Model.Identity;
 using Hhs.Protocols.Swarm;
 using Hhs.Protocols.Tests.Sync;
 using Hhs.Protocols.Tests.Tracker;
-using Hhs.Protocols.Tracker;
 
 namespace Hhs.Protocols.Tests;
 

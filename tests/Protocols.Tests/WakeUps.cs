@@ -1,5 +1,3 @@
-using Hhs.Protocols.Sync;
-
 namespace Hhs.Protocols.Tests;
 
 /// <summary>Sees that a machine which has just been woken does not name the same moment again: it would be woken for ever, and take a core.</summary>

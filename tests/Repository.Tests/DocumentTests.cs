@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Telemetry;
-using Hhs.Protocols.Mux;
+using Hhs.Protocols;
 using static Hhs.Repository.Tests.Rule;
 
 namespace Hhs.Repository.Tests;

@@ -53,6 +53,29 @@ public sealed partial class StructureTests
     public void The_login_has_no_public_types() => Assert.Empty(Assembly.Load("Hhs.Login").GetExportedTypes());
 
     [Fact]
+    [Refuses("src/Model/Bad.cs", "namespace Hhs.Model.Dag;\ninternal sealed class Bad;")]
+    public void A_file_without_a_public_type_has_the_namespace_of_its_project()
+    {
+        var files = Repository.ProductSources.Some().Select(file => (Path: file, Text: Repository.Read(file))).Where(file => !PublicType().IsMatch(file.Text));
+        var wrong = files.Where(file => Namespace().Match(file.Text) is { Success: true } found && found.Groups[1].Value != $"Hhs.{file.Path.Split('/')[1]}");
+        NoneOf(wrong.Select(file => file.Path), "an internal type has the namespace of its project");
+    }
+
+    [Fact]
+    [Refuses("src/Model/Compatibility/Bad.cs", "")]
+    [Refuses("tests/Model.Tests/RuledSpaces/Bad.cs", "")]
+    public void No_folder_is_named_for_old_programs_or_the_retired_format() =>
+        NoneOf(Repository.Files.Some().Where(file => file.Split('/').Intersect(["Compatibility", "RuledSpaces"]).Any()), "stored data is read in Migrations");
+
+    [Fact]
+    [Refuses("src/Groups/Api/Bad.cs", "RuledOrder order;")]
+    public void Only_the_migrations_of_groups_know_the_order_of_a_space_with_rules()
+    {
+        var others = Repository.ProductSources.Where(file => !file.StartsWith("src/Groups/Migrations/", StringComparison.Ordinal)).Some();
+        NoneOf(others.Where(file => RetiredOrder().IsMatch(Repository.Read(file))), "move the code to src/Groups/Migrations");
+    }
+
+    [Fact]
     [Refuses("src/Model/Bad.cs", "[EditorBrowsable(EditorBrowsableState.Never)] public class Bad;")]
     [Refuses("src/Model/Bad.cs", "[assembly: TypeForwardedTo(typeof(Bad))]")]
     public void No_source_hides_or_forwards_a_name_for_old_programs() =>
@@ -65,4 +88,13 @@ public sealed partial class StructureTests
 
     [GeneratedRegex(@"EditorBrowsable|TypeForwardedTo|\[Obsolete")]
     private static partial Regex OldName();
+
+    [GeneratedRegex(@"^(\[.*\] )?public ", RegexOptions.Multiline)]
+    private static partial Regex PublicType();
+
+    [GeneratedRegex(@"^namespace ([\w.]+);", RegexOptions.Multiline)]
+    private static partial Regex Namespace();
+
+    [GeneratedRegex(@"\b(RuledOrder|Appointments)\b")]
+    private static partial Regex RetiredOrder();
 }

@@ -1,9 +1,9 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Simulation.Tests;
 

@@ -1,9 +1,9 @@
-using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Tests;
 using Hhs.Model.Tests.Types;
 using Hhs.Model.Types.Log;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests;
 

@@ -1,13 +1,11 @@
-using Hhs.Model.Dag;
 using System.Diagnostics;
 using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Protocols;
-using Hhs.Protocols.Parts;
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
 using Hhs.Protocols.Tests;
 using Hhs.Protocols.Tests.Sync;
 

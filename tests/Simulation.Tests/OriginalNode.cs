@@ -3,7 +3,6 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Protocols;
 using Hhs.Protocols.Tests.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Simulation.Tests;
 

@@ -1,6 +1,6 @@
 using Hhs.Model.Json;
+using Hhs.Protocols;
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Simulation.Tests;
 

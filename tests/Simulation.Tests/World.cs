@@ -1,6 +1,5 @@
 using Hhs.Model.Identity;
 using Hhs.Protocols;
-using Hhs.Protocols.Tests.Sync;
 
 namespace Hhs.Simulation.Tests;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
-using Hhs.Peer.Login;
+using Hhs.Login;
 using Xunit.v3;
 
 [assembly: FailOnStall]

@@ -1,3 +1,4 @@
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Hosting;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Tests;
 

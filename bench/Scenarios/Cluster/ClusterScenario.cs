@@ -2,18 +2,17 @@ using System.Diagnostics;
 using System.Globalization;
 using Akka.Actor;
 using Akka.Configuration;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Journal.Postgres;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
-using Hhs.Node.Demo.Clusters;
 using Hhs.Cluster;
 using Hhs.Cluster.Tests;
-using Hhs.Cluster.Wire;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Set;
+using Hhs.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Bench.Cluster;
 
@@ -178,7 +177,7 @@ internal static class ClusterScenario
         }
 
         public async Task<bool> IsAtFirstAsync(SetHandle set) => Name == "by itself" || (await All[0].System
-            .ActorSelection($"/user/hhs/objects/registry/{Hhs.Cluster.Placement.ObjectMessageExtractor.NameOf(set.Id)}")
+            .ActorSelection($"/user/hhs/objects/registry/{Hhs.Cluster.ObjectMessageExtractor.NameOf(set.Id)}")
             .Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(10))).Subject is not null;
 
         public async ValueTask DisposeAsync()

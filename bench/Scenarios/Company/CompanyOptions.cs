@@ -1,6 +1,6 @@
 using System.Globalization;
 using Hhs.Bench.Peers;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 
 namespace Hhs.Bench.Company;
 

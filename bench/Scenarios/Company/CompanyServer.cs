@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net.Http.Json;
 using Hhs.Browser.Tests.Chromium;
 using Hhs.CompanyApp;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 
 namespace Hhs.Bench.Company;
 

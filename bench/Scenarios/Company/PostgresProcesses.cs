@@ -1,5 +1,5 @@
 using System.Globalization;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 
 namespace Hhs.Bench.Company;
 

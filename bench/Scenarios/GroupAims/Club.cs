@@ -1,7 +1,7 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Groups;
 using Hhs.Groups.Tests;
+using Hhs.Replicas;
 
 namespace Hhs.Bench.GroupAims;
 

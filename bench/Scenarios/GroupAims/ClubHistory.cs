@@ -1,14 +1,12 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Groups;
 using Hhs.Groups.Tests;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Bench.GroupAims;
 

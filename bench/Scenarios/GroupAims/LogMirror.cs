@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
+using Hhs.Replicas;
 
 namespace Hhs.Bench.GroupAims;
 

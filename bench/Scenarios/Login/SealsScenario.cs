@@ -4,6 +4,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Spaces;
 using Hhs.Hosting;
 using Hhs.Peer;
+using Hhs.Replicas;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;

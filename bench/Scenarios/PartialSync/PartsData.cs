@@ -1,12 +1,11 @@
 using System.Globalization;
 using System.Text;
-using Hhs.Actors.Journal;
-using Hhs.Bench.Peers;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Set;
+using Hhs.Sqlite;
 
 namespace Hhs.Bench.Parts;
 

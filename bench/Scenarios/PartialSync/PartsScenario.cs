@@ -1,12 +1,13 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Bench.Peers;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Sqlite;
 
 namespace Hhs.Bench.Parts;
 

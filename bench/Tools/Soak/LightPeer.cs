@@ -1,13 +1,11 @@
 using System.Net.WebSockets;
 using System.Threading.Channels;
-using Hhs.Actors.Settings;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Protocols;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Pool;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tests.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Bench.Soak;
 

@@ -1,8 +1,7 @@
 using System.Net.WebSockets;
-using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Channel;
-using Hhs.Protocols.Handshake;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Bench.Soak;
 

@@ -1,8 +1,9 @@
 using Hhs.Actors.Journal;
+using Hhs.Model;
 using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Set;
+using Hhs.Sqlite;
 
 namespace Hhs.Bench.Soak;
 

@@ -4,7 +4,7 @@ using Akka.Actor;
 using Akka.Actor.Internal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Node.Control;
+using Hhs.Node;
 
 namespace Hhs.Bench.Soak;
 
@@ -23,7 +23,7 @@ internal static class SoakNode
         {
             DataDirectory = folder, Listen = [new("ws://127.0.0.1:0")], Objects = new() { PassivateAfter = TimeSpan.FromMilliseconds(200) },
         };
-        Hhs.Node.Output.CommandIo.Install();
+        Hhs.Node.CommandIo.Install();
         await using var node = await HhsNode.StartAsync(settings);
         await using var control = ControlServer.Start(node, settings, Hhs.Node.Program.ResolveForwarded)
             ?? throw new InvalidOperationException($"no control socket can be in {folder}");

@@ -1,10 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
-using Hhs.Actors.Node;
-using Hhs.Model.Dag;
+using Hhs.Actors;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Node.Control;
+using Hhs.Node;
 
 namespace Hhs.Bench.Soak;
 

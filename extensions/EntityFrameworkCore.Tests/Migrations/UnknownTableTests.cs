@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Hhs.Actors.Collections;
 using Hhs.Hosting.Tests;
 using Hhs.Peer;
+using Hhs.Replicas;
 
 namespace Hhs.EntityFrameworkCore.Tests.Migrations;
 

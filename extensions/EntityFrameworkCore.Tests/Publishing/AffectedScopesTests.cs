@@ -1,4 +1,3 @@
-using Hhs.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.EntityFrameworkCore.Tests.Publishing;

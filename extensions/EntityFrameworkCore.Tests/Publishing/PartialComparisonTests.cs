@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Hhs.EntityFrameworkCore.Tests.Writing;
+using Hhs.Replicas;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;

@@ -3,6 +3,7 @@ using Hhs.Actors.Collections;
 using Hhs.EntityFrameworkCore.Tests.Restore;
 using Hhs.EntityFrameworkCore.Tests.Writing;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace Hhs.EntityFrameworkCore.Tests.Publishing;

@@ -1,6 +1,6 @@
-using Hhs.Actors.Settings;
 using Hhs.Hosting.Tests;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 

@@ -5,7 +5,7 @@ using Akka.Hosting.Configuration;
 using Hhs.Cluster;
 using Hhs.Hosting;
 using Hhs.Hosting.Tests.Stress;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;

@@ -6,6 +6,7 @@ using Hhs.Actors.Collections;
 using Hhs.Hosting;
 using Hhs.Hosting.Tests;
 using Hhs.Hosting.Tests.Stress;
+using Hhs.Replicas;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;

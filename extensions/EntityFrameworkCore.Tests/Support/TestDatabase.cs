@@ -1,5 +1,5 @@
 using Hhs.Hosting.Tests;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 using MySql.Data.MySqlClient;
 using Npgsql;
 

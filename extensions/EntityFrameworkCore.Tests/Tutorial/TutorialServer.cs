@@ -1,6 +1,5 @@
 using System.Security.Claims;
 using Hhs.Actors.Collections;
-using Hhs.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;

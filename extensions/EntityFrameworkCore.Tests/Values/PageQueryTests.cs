@@ -1,6 +1,6 @@
+using Hhs.Login;
 using Hhs.Model.Json;
 using Hhs.Peer;
-using Hhs.Peer.Calls;
 
 namespace Hhs.EntityFrameworkCore.Tests.Values;
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Npgsql;

@@ -1,5 +1,5 @@
-using Hhs.Actors.Journal;
 using Hhs.Hosting;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Logging;
 

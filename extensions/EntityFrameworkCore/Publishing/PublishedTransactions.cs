@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 using Microsoft.EntityFrameworkCore;
 
 namespace Hhs.EntityFrameworkCore;

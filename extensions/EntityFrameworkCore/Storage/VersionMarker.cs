@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
 namespace Hhs.EntityFrameworkCore;
 

@@ -1,5 +1,5 @@
 using Hhs.Actors.Attachments;
-using Hhs.Actors.Objects;
+using Hhs.Login;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
 using Hhs.Hosting;
+using Hhs.Login;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.EntityFrameworkCore;

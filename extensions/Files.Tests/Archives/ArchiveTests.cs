@@ -3,7 +3,6 @@ using System.Reflection;
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Files.Archives;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -129,7 +128,7 @@ public sealed class ArchiveTests : Scratch
     {
         foreach (string rules in new[] { "662b96b", "662b96b?", "d3c0937" })
         {
-            var spelling = rules.StartsWith('6') ? Model.Json.Spelling.Rfc8785 : Model.Json.Spelling.D3c0937;
+            var spelling = rules.StartsWith('6') ? Hhs.Model.Spelling.Rfc8785 : Hhs.Model.Spelling.D3c0937;
             var create = Entry.Make(SetPayloads.Create(new SetOptions { Seed = rules }), Position.Empty, spelling);
             var add = Entry.Make(SetPayloads.Add("one\ntwo"), [create.Hash], spelling);
             string old = Archive(create.Hash.ToString(), create, add), named = old.Replace($"{create.Hash}\"}}\n", $"{create.Hash}\",\"rules\":\"{rules}\"}}\n", StringComparison.Ordinal);

@@ -1,5 +1,3 @@
-using Hhs.Files.Spelling;
-
 namespace Hhs.Files.Tests.Spelling;
 
 public sealed class SpellingTests

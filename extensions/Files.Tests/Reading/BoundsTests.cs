@@ -1,4 +1,3 @@
-using Hhs.Files.Reading;
 using static Hhs.Files.Tests.Reading.Reads;
 
 namespace Hhs.Files.Tests.Reading;
@@ -6,7 +5,7 @@ namespace Hhs.Files.Tests.Reading;
 /// <summary>What is too large for any object is refused by name, before it takes much memory, and is not repeated.</summary>
 public sealed class BoundsTests
 {
-    private static readonly string Cell = new('a', Files.Reading.Cell.UnitsMax), Line = new('a', SheetRow.BytesMax + (1 << 20));
+    private static readonly string Cell = new('a', Hhs.Files.Cell.UnitsMax), Line = new('a', SheetRow.BytesMax + (1 << 20));
 
     public static TheoryData<string, string, string> TooLarge => new()
     {

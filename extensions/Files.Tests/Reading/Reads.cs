@@ -1,5 +1,4 @@
 using System.Text;
-using Hhs.Files.Reading;
 using Hhs.Model.Json;
 
 namespace Hhs.Files.Tests.Reading;

@@ -1,5 +1,4 @@
 using System.Text;
-using Hhs.Files.Spelling;
 using Hhs.Model.Json;
 using static Hhs.Files.Tests.Reading.Reads;
 

@@ -1,4 +1,3 @@
-using Hhs.Files.Reading;
 using static Hhs.Files.Tests.Reading.Reads;
 
 namespace Hhs.Files.Tests.Reading;

@@ -1,6 +1,5 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Files.Writing;
 
 namespace Hhs.Files.Tests.Writing;
 

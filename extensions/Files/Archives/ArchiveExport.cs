@@ -1,9 +1,9 @@
 using System.IO.Compression;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Files.Archives;
+namespace Hhs.Files;
 
 /// <summary>Archive writer: exports objects with all their entries into one file.</summary>
 /// <remarks>

@@ -2,9 +2,9 @@ using System.IO.Compression;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Attachments;
+using Hhs.Replicas;
 
-namespace Hhs.Files.Archives;
+namespace Hhs.Files;
 
 /// <summary>Archive reader: imports the objects of an archive into a store.</summary>
 /// <remarks>The file is trusted no more than a peer. Each entry is checked against its hash, and validated by the rules of its object.</remarks>

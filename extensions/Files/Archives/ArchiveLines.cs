@@ -1,4 +1,4 @@
-namespace Hhs.Files.Archives;
+namespace Hhs.Files;
 
 /// <summary>Reads an archive line by line. Each line is a JSON value of limited length.</summary>
 internal sealed class ArchiveLines(Stream stream)

@@ -1,9 +1,8 @@
-using Hhs.Actors.Attachments;
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Files.Archives;
+namespace Hhs.Files;
 
 /// <summary>The attachments that are exported with a set of objects.</summary>
 /// <param name="Stored">The ids of the attachments that the store has at least in part.</param>

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace Hhs.Files.Spelling;
+namespace Hhs.Files;
 
 /// <summary>A number with a currency or another unit around it, such as -$12.50 or 60,00 €.</summary>
 /// <param name="Before">The text before the number.</param>

@@ -1,4 +1,4 @@
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>A cell of a table.</summary>
 /// <param name="Text">The cell's text.</param>
@@ -7,13 +7,13 @@ internal readonly record struct Cell(string Text, Literal? Value = null)
 {
     /// <summary>
     /// The raw number of a date or time cell. It is set only if the cell's format depends on the spreadsheet's language
-    /// (<see cref="Spelling.NumberFormat.IsLocal"/>).
+    /// (<see cref="NumberFormat.IsLocal"/>).
     /// Earlier releases imported this number instead of the date, so the import uses it to recognize their rows.
     /// </summary>
     public string? Serial { get; init; }
 
     /// <summary>True if the cell has no value and only whitespace.</summary>
-    public bool IsEmpty => Value is null && Text.AsSpan().Trim(Spelling.CellText.Whitespace).IsEmpty;
+    public bool IsEmpty => Value is null && Text.AsSpan().Trim(CellText.Whitespace).IsEmpty;
 
     /// <summary>Placeholder for a formula cell whose result is not stored in the file.</summary>
     public static readonly Cell NotCalculated = new("#FORMULA!");

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Hhs.Files.Spelling;
+namespace Hhs.Files;
 
 /// <summary>Infers the type of a cell from its text, and escapes strings so that they are read back as strings.</summary>
 /// <remarks>

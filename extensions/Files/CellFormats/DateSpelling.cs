@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace Hhs.Files.Spelling;
+namespace Hhs.Files;
 
 /// <summary>Converts dates as people and spreadsheets write them to ISO 8601, such as 2024-12-31 or 2024-12-31T14:30:00.</summary>
 /// <remarks>A time keeps its UTC offset.</remarks>

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Hhs.Files.Spelling;
+namespace Hhs.Files;
 
 /// <summary>Converts the digits, signs and separators of numbers in any script to ASCII. For example, ١٢٫٥, १२.५ and １２．５ all become 12.5.</summary>
 internal static class Digits

@@ -1,4 +1,4 @@
-namespace Hhs.Files.Spelling;
+namespace Hhs.Files;
 
 /// <summary>Recognizes full and abbreviated month names in several languages.</summary>
 internal static class MonthNames

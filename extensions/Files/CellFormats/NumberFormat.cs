@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
-using Hhs.Files.Reading;
 
-namespace Hhs.Files.Spelling;
+namespace Hhs.Files;
 
 /// <summary>Number format of a workbook cell. It determines whether the cell's number is a date, a time, a duration or a code such as a postcode.</summary>
 /// <param name="format">The workbook's format string, such as <c>d/m/yyyy</c>, <c>[h]:mm</c> or <c>000\-00</c>. Null if the cell has no format.</param>

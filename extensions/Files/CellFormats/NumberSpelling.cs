@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 
-namespace Hhs.Files.Spelling;
+namespace Hhs.Files;
 
 /// <summary>Parses and writes numbers as people and spreadsheets do: 1,234.50, 1.234,50, 1'234.50, 1,23,456, (12), 12-, +12, 1.2E+03.</summary>
 /// <remarks>

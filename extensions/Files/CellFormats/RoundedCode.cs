@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace Hhs.Files.Spelling;
+namespace Hhs.Files;
 
 /// <summary>
 /// Detects long identifiers, such as barcodes, that a spreadsheet has rounded.

@@ -1,4 +1,4 @@
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>A row of a table, before its cells are converted to values.</summary>
 /// <param name="Line">The row's line number in the file, starting at 1.</param>

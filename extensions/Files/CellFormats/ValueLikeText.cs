@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Hhs.Files.Spelling;
+namespace Hhs.Files;
 
 /// <summary>
 /// Detects text that looks like an amount or a date but is imported as a string.

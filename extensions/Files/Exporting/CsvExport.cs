@@ -1,9 +1,7 @@
 using CsvHelper;
-using Hhs.Actors.Collections;
-using Hhs.Files.Spelling;
-using Hhs.Files.Writing;
+using Hhs.Replicas;
 
-namespace Hhs.Files.Exporting;
+namespace Hhs.Files;
 
 /// <summary>
 /// Exports rows as CSV. Strings are escaped so that a spreadsheet opens them as text, even if they look like formulas.

@@ -1,13 +1,12 @@
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Files.Writing;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
+using Hhs.Replicas;
 
-namespace Hhs.Files.Exporting;
+namespace Hhs.Files;
 
 /// <summary>The rows of an object at one version. Each enumeration yields the same rows, even if the object changes meanwhile.</summary>
 /// <param name="ValueName">The name of the single column that is used if the rows are not maps. Null for the items of a map.</param>

@@ -2,9 +2,9 @@ using System.Buffers;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
-namespace Hhs.Files.Exporting;
+namespace Hhs.Files;
 
 /// <summary>Writes rows as a JSON array or as JSON Lines.</summary>
 internal static class JsonExport

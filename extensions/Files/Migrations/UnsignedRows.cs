@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
-using Hhs.Files.Reading;
 
-namespace Hhs.Files.Writing;
+namespace Hhs.Files;
 
 /// <summary>Rows that earlier releases imported with a positive amount, because they overlooked the minus sign in cells such as –£5 and 5 €-.</summary>
 internal static partial class UnsignedRows

@@ -1,4 +1,4 @@
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>
 /// Collects evidence for choosing between two ways to read a column's cells.

@@ -1,4 +1,4 @@
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>Text reader that converts MySQL-style CSV, which escapes quotes with a backslash, to standard CSV with doubled quotes.</summary>
 /// <param name="text">The source, which is disposed with this reader.</param>

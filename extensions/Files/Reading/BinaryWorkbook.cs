@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Text;
 using ExcelDataReader;
-using Hhs.Files.Spelling;
 
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>Reader for binary workbooks: .xls files of Excel before 2007, and .xlsb files.</summary>
 internal sealed class BinaryWorkbook(Stream stream) : IWorkbook

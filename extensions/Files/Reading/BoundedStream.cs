@@ -1,4 +1,4 @@
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>Stream that checks size limits before a parser sees the bytes, because the parser would buffer an oversized value completely.</summary>
 /// <param name="bytes">The source stream.</param>

@@ -1,8 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Hhs.Files.Spelling;
 
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>
 /// Infers the type of one column of a table, and converts its cells.

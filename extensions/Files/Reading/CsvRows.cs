@@ -1,7 +1,7 @@
 using System.Collections;
 using CsvHelper;
 
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>The rows of a CSV or TSV file.</summary>
 /// <param name="file">The text file.</param>

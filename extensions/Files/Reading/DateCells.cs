@@ -1,6 +1,4 @@
-using Hhs.Files.Spelling;
-
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>Scan results for a column's date cells: the order of day and month, and whether the cells could be something other than dates.</summary>
 internal sealed class DateCells

@@ -1,7 +1,6 @@
 using System.Globalization;
-using Hhs.Files.Spelling;
 
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>Header row of a table: its line number and the column names.</summary>
 /// <param name="Line">The line with the names. If the file has no header, this is the line before the first row.</param>

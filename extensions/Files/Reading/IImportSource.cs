@@ -1,4 +1,4 @@
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>An import file that has been scanned completely, and can now be read row by row.</summary>
 internal interface IImportSource

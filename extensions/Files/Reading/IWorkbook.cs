@@ -1,4 +1,4 @@
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>A workbook in any format, whose sheets are read in sequence.</summary>
 internal interface IWorkbook : IDisposable

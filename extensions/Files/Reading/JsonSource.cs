@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>Reads rows from a JSON array or from JSON Lines, which it tells apart by content. JSON values need no type inference.</summary>
 internal sealed class JsonSource : IImportSource

@@ -1,8 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Hhs.Files.Spelling;
 
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>
 /// Scan results for a column's numeric cells: the decimal mark, and whether the cells could be identifiers or version numbers instead of quantities.

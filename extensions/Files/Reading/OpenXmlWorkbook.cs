@@ -3,9 +3,8 @@ using System.IO.Compression;
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Xml;
-using Hhs.Files.Spelling;
 
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>Streaming XML reader for .xlsx workbooks. Only the shared strings and the cell formats are held in memory.</summary>
 /// <remarks>

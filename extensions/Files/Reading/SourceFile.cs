@@ -1,8 +1,7 @@
 using System.Text;
 using System.Text.Json;
-using Hhs.Files.Spelling;
 
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>An import file that can be opened repeatedly, because an import reads it several times.</summary>
 /// <param name="Name">The file name, without its folder.</param>

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>A text reader that never replaces invalid bytes, but throws an error that names their line.</summary>
 /// <remarks>

@@ -1,6 +1,4 @@
-using Hhs.Files.Spelling;
-
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>A CSV or workbook table whose column types have been inferred.</summary>
 /// <remarks>The rows are read once to infer the types, and again to import them. They are not held in memory.</remarks>

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>An import file that is read as text. Invalid bytes cause an error that names the line.</summary>
 /// <param name="open">Opens the file at its start.</param>

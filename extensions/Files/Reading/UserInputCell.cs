@@ -1,7 +1,6 @@
 using System.Globalization;
-using Hhs.Files.Spelling;
 
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>Converts a value that a user has typed to the type of the other values in its column.</summary>
 /// <remarks>Without the conversion, a typed "5" would stay a string, and strings compare greater than all numbers.</remarks>

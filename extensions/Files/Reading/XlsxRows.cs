@@ -2,7 +2,7 @@ using System.Collections;
 using System.Xml;
 using ExcelDataReader.Exceptions;
 
-namespace Hhs.Files.Reading;
+namespace Hhs.Files;
 
 /// <summary>The rows of one workbook sheet as a user sees them. A merged cell is repeated in each of its rows.</summary>
 /// <param name="open">Opens the workbook.</param>

@@ -1,7 +1,6 @@
-using Hhs.Actors.Collections;
-using Hhs.Files.Spelling;
+using Hhs.Replicas;
 
-namespace Hhs.Files.Writing;
+namespace Hhs.Files;
 
 /// <summary>Description of the app's item type for a map or log.</summary>
 /// <param name="Properties">The JSON names of the type's properties.</param>

@@ -3,10 +3,10 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Files.Reading;
 using Hhs.Model.Types.Authority;
+using Hhs.Replicas;
 
-namespace Hhs.Files.Writing;
+namespace Hhs.Files;
 
 /// <summary>Imports rows as the records of a log.</summary>
 /// <remarks>

@@ -1,12 +1,10 @@
 using System.Globalization;
 using System.Text;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Files.Reading;
-using Hhs.Files.Spelling;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Files.Writing;
+namespace Hhs.Files;
 
 /// <summary>Imports rows as the items of a map. One column holds the keys, and the other columns are the items' properties.</summary>
 /// <param name="map">The replicated object that stores the map, or null if the map has not been created yet.</param>

@@ -1,8 +1,7 @@
 using System.Globalization;
-using Hhs.Actors.Collections;
-using Hhs.Files.Spelling;
+using Hhs.Replicas;
 
-namespace Hhs.Files.Writing;
+namespace Hhs.Files;
 
 /// <summary>The cells of a file that would undo a change, because they have a value that was overwritten, or belong to a row that was removed.</summary>
 /// <remarks>A file does not say which version it was exported from. So a cell that the user has set back on purpose looks the same.</remarks>

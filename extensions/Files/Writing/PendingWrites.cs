@@ -1,4 +1,4 @@
-namespace Hhs.Files.Writing;
+namespace Hhs.Files;
 
 /// <summary>Queue of an import's writes in progress. It limits their number, and tracks the last line that is stored.</summary>
 internal sealed class PendingWrites

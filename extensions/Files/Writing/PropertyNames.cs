@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Files.Writing;
+namespace Hhs.Files;
 
 /// <summary>Matches the columns of a file to property names.</summary>
 /// <remarks>

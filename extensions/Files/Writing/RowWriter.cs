@@ -1,7 +1,6 @@
 using System.Globalization;
-using Hhs.Files.Reading;
 
-namespace Hhs.Files.Writing;
+namespace Hhs.Files;
 
 /// <summary>Base class that imports rows into one type of object. It writes only rows that are not stored yet, and collects the report.</summary>
 internal abstract class RowWriter(ImportOptions options)

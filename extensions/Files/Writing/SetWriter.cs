@@ -1,10 +1,9 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Files.Reading;
 using Hhs.Model.Types.GrowSet;
+using Hhs.Replicas;
 
-namespace Hhs.Files.Writing;
+namespace Hhs.Files;
 
 /// <summary>Imports rows as the elements of a set or a grow-only set.</summary>
 internal sealed class SetWriter(ObjectHandle set, ImportOptions options) : RowWriter(options)

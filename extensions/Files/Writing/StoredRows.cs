@@ -1,8 +1,6 @@
 using System.Globalization;
-using Hhs.Files.Reading;
-using Hhs.Files.Spelling;
 
-namespace Hhs.Files.Writing;
+namespace Hhs.Files;
 
 /// <summary>
 /// Index of the rows that a log or set already stores. It recognizes a row of a file even if an earlier import gave the row's cells other types.

@@ -6,6 +6,7 @@ using Hhs.Actors.Node;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Model;
 using Hhs.Model.Hashing;
+using Card = Hhs.Hosting.Tests.Login.Card;
 
 namespace Hhs.Hosting.Tests.AppMessages;
 

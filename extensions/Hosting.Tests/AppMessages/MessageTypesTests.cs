@@ -1,5 +1,6 @@
 using System.Reflection;
 using Akka.Actor;
+using Hhs.Actors;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
@@ -11,6 +12,8 @@ using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Settling;
+using Hhs.Replicas;
+using Card = Hhs.Hosting.Tests.Login.Card;
 
 namespace Hhs.Hosting.Tests.AppMessages;
 

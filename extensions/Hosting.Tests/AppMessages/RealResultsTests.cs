@@ -12,6 +12,7 @@ using Hhs.Hosting.Tests.Login;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Counter;
 using Hhs.Peer;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.AppMessages;

@@ -13,6 +13,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.AppMessages;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login;
 

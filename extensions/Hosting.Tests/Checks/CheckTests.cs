@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Security.Claims;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
+using Hhs.Login;
 using Hhs.Peer;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login;

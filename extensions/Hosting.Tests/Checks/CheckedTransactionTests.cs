@@ -6,6 +6,8 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Hosting.Tests.Login.Previews;
 using Hhs.Hosting.Tests.Login.Replay;
+using Hhs.Login;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
 using static Hhs.Hosting.Tests.Login.Replay.PartsTable;
 

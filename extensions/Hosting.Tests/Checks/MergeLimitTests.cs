@@ -1,11 +1,10 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
 using Hhs.Hosting.Tests.Login.Transactions;
 using Hhs.Hosting.Tests.Recovery;
+using Hhs.Login;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Peer;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login;

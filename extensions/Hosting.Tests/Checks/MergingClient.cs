@@ -1,4 +1,6 @@
 using Hhs.Actors.Journal;
+using Hhs.Login;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -7,8 +9,7 @@ using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
-using Hhs.Peer;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Protocols.Login;
+using Hhs.Login;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login;

@@ -1,11 +1,11 @@
-using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
 using Hhs.Hosting.Tests.Login.Previews;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -1,6 +1,6 @@
-using Hhs.Actors.Journal;
-using Hhs.Actors.Mesh;
+using Hhs.Actors;
 using Hhs.Model.Hashing;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login;

@@ -3,6 +3,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Hosting.Tests.Recovery;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login;
 

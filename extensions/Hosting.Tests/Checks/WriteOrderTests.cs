@@ -1,8 +1,8 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Hosting.Tests.Login.Transactions;
-using Hhs.Peer;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login;

@@ -3,12 +3,12 @@ using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Hosting.Configuration;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Settings;
 using Hhs.Cluster;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Hosting.Tests.Recovery;
 using Hhs.Model.Identity;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
+using Hhs.Replicas;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 

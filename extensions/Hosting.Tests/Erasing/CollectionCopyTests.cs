@@ -1,9 +1,7 @@
 using System.Text;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
@@ -11,6 +9,7 @@ using Hhs.Model.Types;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.GatedLog;
 
 namespace Hhs.Hosting.Tests.Login;

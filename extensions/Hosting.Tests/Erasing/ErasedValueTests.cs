@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Hosting.Tests.Login.Transactions;
-using Hhs.Peer;
+using Hhs.Login;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login.Replay;

@@ -2,6 +2,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Types.Log;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.GatedLog;
 
 namespace Hhs.Hosting.Tests.Login;

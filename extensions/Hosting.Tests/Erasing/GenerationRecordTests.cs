@@ -1,7 +1,6 @@
-using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Erasing;
 

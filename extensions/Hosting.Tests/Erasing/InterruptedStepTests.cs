@@ -1,11 +1,10 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
 using Hhs.Hosting.Tests.Login;
+using Hhs.Login;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 

@@ -1,8 +1,8 @@
 using Hhs.Hosting.Tests.Login;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Peer;
-using Hhs.Peer.Store;
 using Hhs.Peer.Tests.Store;
-using Hhs.Tests;
 
 namespace Hhs.Hosting.Tests.Generations;
 

@@ -1,5 +1,5 @@
-using Hhs.Actors.Collections;
 using Hhs.Hosting.Tests.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Generations;
 

@@ -2,8 +2,7 @@ using System.Security.Claims;
 using Hhs.Actors.Collections;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Hosting.Tests.Recovery;
-using Hhs.Peer;
-using Hhs.Protocols.Login;
+using Hhs.Login;
 
 namespace Hhs.Hosting.Tests.Generations;
 

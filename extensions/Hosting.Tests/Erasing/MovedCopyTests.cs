@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Peer;
-using Hhs.Peer.Store;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Peer.Tests.Store;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
 

@@ -2,8 +2,8 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Hosting.Tests.Recovery;
-using Hhs.Peer;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Generations;

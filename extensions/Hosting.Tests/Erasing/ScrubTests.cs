@@ -1,5 +1,6 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login;

@@ -1,10 +1,11 @@
 using System.Text;
+using Hhs.Actors;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Hosting.Tests.Feed;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Hosting.Tests.Login.Transactions;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Generations;

@@ -1,6 +1,6 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Hosting.Tests.Login;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Feed;

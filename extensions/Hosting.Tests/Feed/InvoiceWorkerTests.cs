@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Text.Json.Serialization;
 using Hhs.Actors.Collections;
 using Hhs.Hosting.Tests.Login;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 using Hhs.Peer;
 
 namespace Hhs.Hosting.Tests.Feed;

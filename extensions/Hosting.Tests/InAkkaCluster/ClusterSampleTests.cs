@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net.Http.Json;
 using System.Text.Json;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 
 namespace Hhs.Hosting.Tests.InAkkaCluster;
 

@@ -3,7 +3,7 @@ using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Hosting;
 using Hhs.Actors.Collections;
-using Hhs.Cluster.Placement;
+using Hhs.Cluster;
 using Hhs.Cluster.Tests;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 

@@ -11,6 +11,7 @@ using Hhs.Cluster;
 using Hhs.Cluster.Tests;
 using Hhs.Model;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

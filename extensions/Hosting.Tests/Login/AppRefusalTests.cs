@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Hhs.Actors.Node;
+using Hhs.Login;
 using Hhs.Peer;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;

@@ -1,7 +1,7 @@
 using System.Net.WebSockets;
 using Hhs.Actors.Collections;
-using Hhs.Peer.App;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Peer;
 
 namespace Hhs.Hosting.Tests.Login;
 

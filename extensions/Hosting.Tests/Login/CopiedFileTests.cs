@@ -1,6 +1,7 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
-using Hhs.Peer;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login;
 

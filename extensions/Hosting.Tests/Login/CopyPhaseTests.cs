@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Hhs.Actors.Collections;
+using Hhs.Login;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Peer.Login;
 
 namespace Hhs.Hosting.Tests.Login;
 

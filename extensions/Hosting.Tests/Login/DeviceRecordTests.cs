@@ -1,6 +1,6 @@
 using Hhs.Actors.Collections;
+using Hhs.Login;
 using Hhs.Model.Hashing;
-using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -4,7 +4,7 @@ using System.Net.Http.Json;
 using System.Net.WebSockets;
 using System.Text;
 using Hhs.Actors.Collections;
-using Hhs.Protocols.Login;
+using Hhs.Login;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting.Tests.Login;

@@ -1,7 +1,8 @@
 using System.Security.Claims;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Peer;
+using Hhs.Login;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login;

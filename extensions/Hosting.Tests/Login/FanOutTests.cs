@@ -1,5 +1,5 @@
 using Hhs.Actors.Collections;
-using Hhs.Protocols.Login;
+using Hhs.Login;
 
 namespace Hhs.Hosting.Tests.Login;
 

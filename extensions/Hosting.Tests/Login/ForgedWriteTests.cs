@@ -3,13 +3,15 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Tests.Telemetry;
+using Hhs.Login;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Record;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login;
 

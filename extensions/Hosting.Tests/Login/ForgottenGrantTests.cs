@@ -1,9 +1,11 @@
 using System.Security.Claims;
+using Hhs.Actors;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Peer;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -1,10 +1,12 @@
+using Hhs.Actors;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Hosting.Tests.Login.Replay;
+using Hhs.Login;
 using Hhs.Peer;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
 

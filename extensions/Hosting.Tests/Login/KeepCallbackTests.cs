@@ -1,6 +1,6 @@
 using Hhs.Actors.Collections;
 using Microsoft.Extensions.DependencyInjection;
-using static Hhs.Protocols.Login.LoginMessage;
+using static Hhs.Login.LoginMessage;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -1,8 +1,8 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Hosting.Tests.Login.Replay;
+using Hhs.Login;
 using Hhs.Peer;
-using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -1,8 +1,8 @@
 using Hhs.Actors.Attachments;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Hosting.Tests.Login;
 

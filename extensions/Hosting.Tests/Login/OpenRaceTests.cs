@@ -1,5 +1,5 @@
 using Hhs.Actors.Collections;
-using static Hhs.Protocols.Login.LoginMessage;
+using static Hhs.Login.LoginMessage;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -1,5 +1,5 @@
 using Hhs.Actors.Collections;
-using static Hhs.Protocols.Login.LoginMessage;
+using static Hhs.Login.LoginMessage;
 
 namespace Hhs.Hosting.Tests.Login;
 
@@ -57,7 +57,7 @@ public sealed class OpenResponseTests
 
         await using var eve = await ScriptedDevice.ConnectAsync(server, "eve");
         await eve.OpenAsync<ShowGeneration>(copy: long.MaxValue);
-        await eve.SendAsync(new Hhs.Protocols.Login.LoginMessage.GenerationRecord("boards/a", ""));
+        await eve.SendAsync(new Hhs.Login.LoginMessage.GenerationRecord("boards/a", ""));
         Assert.Contains("restored", (await eve.NextAsync<Trouble>()).Why);
         await using var bob = await ScriptedDevice.ConnectAsync(server, "bob");
         Assert.Equal(Access.None, (await bob.OpenAsync<Opened>(copy: 0)).Access);

@@ -1,11 +1,13 @@
+using Hhs.Actors;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Login;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login;
 

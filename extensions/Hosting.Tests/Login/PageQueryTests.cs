@@ -3,10 +3,11 @@ using System.Text.Json.Serialization;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Model.Json;
 using Hhs.Peer;
-using Hhs.Peer.Calls;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 using static Hhs.Hosting.Tests.Login.RandomOrders;
 

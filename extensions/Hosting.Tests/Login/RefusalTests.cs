@@ -1,8 +1,8 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Login;
 using Hhs.Peer;
-using Hhs.Protocols.Login;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login;

@@ -1,6 +1,7 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
+using Hhs.Login;
 using Hhs.Peer;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -1,5 +1,5 @@
 using System.Security.Claims;
-using Hhs.Peer;
+using Hhs.Login;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -1,6 +1,6 @@
 using Hhs.Actors.Collections;
+using Hhs.Login;
 using Hhs.Peer;
-using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -1,9 +1,10 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Model;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Record;
 using Hhs.Peer;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -1,11 +1,12 @@
+using Hhs.Actors;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Peer;
-using Hhs.Peer.Login;
+using Hhs.Protocols;
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -1,5 +1,5 @@
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Authority;
+using Hhs.Model;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -1,10 +1,12 @@
 using System.Text.Json.Serialization;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Model.Types.Record;
 using Hhs.Peer;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -98,12 +98,12 @@ public sealed class SocketLoopTests : IAsyncLifetime
         await using var server = await new TeamServer { Callback = (BlockingService _) => Access.Read }
             .StartAsync((builder, _) => builder.Services.AddScoped(_ => new BlockingService(isBlocking, release)));
         await using var ann = await ScriptedDevice.ConnectAsync(server, "ann");
-        await ann.SendAsync(new Protocols.Login.LoginMessage.Open("boards/a"));
+        await ann.SendAsync(new Hhs.Login.LoginMessage.Open("boards/a"));
         await isBlocking.Task;
 
         await server.Users.RevokeAsync("ann");
 
-        await ann.NextAsync<Protocols.Login.LoginMessage.Ended>();
+        await ann.NextAsync<Hhs.Login.LoginMessage.Ended>();
         release.Set();
     }
 

@@ -1,9 +1,10 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Hosting.Tests.Login.Replay;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Model.Json;
 using Hhs.Peer;
-using Hhs.Peer.Calls;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
 
 namespace Hhs.Hosting.Tests.Login;

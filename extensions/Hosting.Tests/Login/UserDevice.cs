@@ -2,19 +2,19 @@ using System.Collections.Concurrent;
 using System.Net.Http.Json;
 using System.Net.WebSockets;
 using System.Threading.Channels;
+using Hhs.Actors;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Peer;
-using Hhs.Peer.App;
-using Hhs.Peer.Sessions;
 using Hhs.Peer.Tests;
-using Hhs.Protocols.Login;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -1,8 +1,7 @@
 using System.Text;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
-using Hhs.Peer;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login;

@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Journal.Postgres;
 using Hhs.Model.Hashing;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login;
 

@@ -1,4 +1,4 @@
-using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Recovery;
 

@@ -1,8 +1,8 @@
 using System.Text;
-using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
+using Hhs.Login;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Recovery;
 

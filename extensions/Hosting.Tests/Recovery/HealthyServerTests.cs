@@ -1,10 +1,11 @@
+using Hhs.Actors;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
 using Hhs.Hosting.Tests.Feed;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Hosting.Tests.Login.ManyCollections;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Replicas;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,7 +1,7 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
 using Hhs.Hosting.Tests.Generations;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Recovery;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Telemetry;
-using Hhs.Peer;
+using Hhs.Login;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -151,7 +151,7 @@ public sealed class RecoveryEndTests
         await using var server = await new Login.TeamServer().StartAsync((builder, _) =>
             builder.Services.Configure<HhsOptions>(options => options.Settings = options.Settings with { Store = store.Journal }));
         var (recovery, storage) = (server.Users.RecoveryOn(server.Node), server.Services.GetRequiredService<HhsStorage>());
-        bool HasReadFindings() => store.Found.Any(key => key.StartsWith(Actors.Journal.ServerKeys.Finding, StringComparison.Ordinal));
+        bool HasReadFindings() => store.Found.Any(key => key.StartsWith(Hhs.Replicas.ServerKeys.Finding, StringComparison.Ordinal));
         Assert.Equal((RecoveryStatus.None, null), await storage.RecoveryStatusAsync());
         recovery.Start("a proof");
         recovery.Report(RecoveryFindingKind.Other, "boards/a", "Odd.");

@@ -1,9 +1,9 @@
 using System.Text;
-using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Hosting.Tests.Login;
+using Hhs.Login;
 using Hhs.Peer;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Recovery;

@@ -74,7 +74,7 @@ internal sealed class RestorableServer(bool isChecked = false) : IAsyncDisposabl
     {
         var backup = NewFolder();
         File.Copy(Path.Combine(Folder.Path, "identity.json"), Path.Combine(backup.Path, "identity.json"));
-        Actors.Journal.SqliteBackup.Write(StoreIn(Folder), StoreIn(backup), CancellationToken.None);
+        Hhs.Sqlite.SqliteBackup.Write(StoreIn(Folder), StoreIn(backup), CancellationToken.None);
         return backup;
     }
 

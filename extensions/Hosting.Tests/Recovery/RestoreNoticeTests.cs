@@ -1,8 +1,9 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Hosting.Tests.Login.ManyCollections;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Recovery;

@@ -1,6 +1,7 @@
 using Hhs.Actors.Attachments;
 using Hhs.Hosting.Tests.Login;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Recovery;
 

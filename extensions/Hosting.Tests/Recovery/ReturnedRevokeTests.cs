@@ -1,5 +1,5 @@
 using Hhs.Actors.Objects;
-using Hhs.Hosting.Tests.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Recovery;
 

@@ -2,8 +2,9 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Hosting.Tests.Generations;
 using Hhs.Hosting.Tests.Login;
+using Hhs.Login;
 using Hhs.Peer;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Recovery;
 

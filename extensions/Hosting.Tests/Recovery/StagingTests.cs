@@ -1,10 +1,11 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Hosting.Tests.Generations;
 using Hhs.Hosting.Tests.Login;
+using Hhs.Login;
 using Hhs.Peer;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
 namespace Hhs.Hosting.Tests.Recovery;
 

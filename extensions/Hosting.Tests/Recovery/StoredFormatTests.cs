@@ -2,8 +2,10 @@ using System.Security.Claims;
 using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
+using Hhs.Login;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Recovery;
 

@@ -1,6 +1,7 @@
-using Hhs.Actors.Collections;
+using Hhs.Login;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Recovery;
 

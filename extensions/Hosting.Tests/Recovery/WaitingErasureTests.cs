@@ -1,8 +1,7 @@
-using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Hosting.Tests.Generations;
 using Hhs.Hosting.Tests.Login;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 

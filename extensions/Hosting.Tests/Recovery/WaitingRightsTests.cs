@@ -1,12 +1,11 @@
+using Hhs.Actors;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Hosting.Tests.Login;
-using Hhs.Peer;
-using Hhs.Peer.Login;
-using Hhs.Actors.Settings;
+using Hhs.Login;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Login;
+using Hhs.Peer;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Recovery;
 

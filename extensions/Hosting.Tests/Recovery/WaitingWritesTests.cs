@@ -1,8 +1,7 @@
-using Hhs.Actors.Collections;
 using Hhs.Hosting.Tests.Feed;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Hosting.Tests.Login.Transactions;
-using Hhs.Peer;
+using Hhs.Login;
 
 namespace Hhs.Hosting.Tests.Recovery;
 

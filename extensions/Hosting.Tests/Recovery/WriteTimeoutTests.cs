@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Hosting.Tests.Login;
+using Hhs.Login;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 
@@ -78,7 +79,7 @@ public sealed class WriteTimeoutTests
         await server.SyncAsync(ann);
         await ann.SaveAsync("by ann");
         await server.App.GiveAsync("eve", Access.Read);
-        eve.Incoming = message => message is Protocols.Login.LoginMessage.Opened opened ? opened with { Access = Access.Write } : message;
+        eve.Incoming = message => message is LoginMessage.Opened opened ? opened with { Access = Access.Write } : message;
 
         await HoldWriteAsync(server, eve);
 

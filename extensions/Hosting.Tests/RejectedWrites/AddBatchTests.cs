@@ -1,10 +1,8 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
+using Hhs.Login;
 using Hhs.Model.Json;
 using Hhs.Peer;
-using Hhs.Peer.Calls;
-using Hhs.Peer.Login;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login.Replay;
 

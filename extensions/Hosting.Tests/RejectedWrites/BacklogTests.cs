@@ -1,7 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Hosting.Tests.Login.Transactions;
-using Hhs.Protocols.Login;
+using Hhs.Login;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
 
 namespace Hhs.Hosting.Tests.Login.Replay;

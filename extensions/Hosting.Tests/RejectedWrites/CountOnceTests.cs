@@ -1,6 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Hosting.Tests.Login.Transactions;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
 
 namespace Hhs.Hosting.Tests.Login.Replay;

@@ -1,11 +1,13 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
+using Hhs.Login;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
 
 namespace Hhs.Hosting.Tests.Login.Replay;

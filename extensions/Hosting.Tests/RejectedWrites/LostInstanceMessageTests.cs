@@ -1,6 +1,6 @@
 using Hhs.Actors.Collections;
-using Hhs.Node.Demo.Clusters;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Node;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,9 +1,8 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Spaces;
 using Hhs.Hosting.Tests.Login.Transactions;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
-using Hhs.Peer;
-using Hhs.Peer.Store;
 using Hhs.Peer.Tests.Store;
 using Microsoft.Extensions.DependencyInjection;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;

@@ -1,4 +1,4 @@
-using Hhs.Actors.Replay;
+using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Register;

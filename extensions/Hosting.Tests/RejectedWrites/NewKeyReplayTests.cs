@@ -1,9 +1,9 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Peer;
-using Hhs.Peer.Store;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Peer.Tests.Store;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
 
 namespace Hhs.Hosting.Tests.Login.Replay;

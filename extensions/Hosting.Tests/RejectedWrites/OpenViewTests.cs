@@ -3,6 +3,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model.Json;
 using Hhs.Peer;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login;

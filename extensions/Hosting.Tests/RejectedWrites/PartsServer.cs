@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
+using Hhs.Login;
 using Hhs.Peer;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Collections;
 using Hhs.Peer;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login.Replay;
 

@@ -1,12 +1,11 @@
 using System.Text;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
+using Hhs.Login;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Peer.Calls;
-using Hhs.Protocols.Login;
+using Hhs.Peer;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
 
 namespace Hhs.Hosting.Tests.Login.Replay;

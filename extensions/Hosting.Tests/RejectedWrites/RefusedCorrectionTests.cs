@@ -1,13 +1,12 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
-using Hhs.Actors.Settings;
-using Hhs.Actors.Spaces;
+using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login.Replay;
 

@@ -1,7 +1,8 @@
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Login;
 using Hhs.Peer;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
 
 namespace Hhs.Hosting.Tests.Login.Replay;
@@ -100,7 +101,7 @@ public sealed class RefusedWriteTests
 
         Assert.Equal(40, (await ann.SavedAsync(Log)).Refused.Count);
         Assert.Equal(Enumerable.Range(0, 20), (await server.Events().ReadAsync()).Select(each => each.Item!.Stock));
-        Assert.Single(ann.Heard.OfType<Protocols.Login.LoginMessage.Welcome>());
+        Assert.Single(ann.Heard.OfType<LoginMessage.Welcome>());
     }
 
     [Fact(Timeout = Hang.Test)]

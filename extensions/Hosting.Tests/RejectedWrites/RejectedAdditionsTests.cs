@@ -1,5 +1,5 @@
-using Hhs.Actors.Replay;
 using Hhs.Hosting.Tests.Login.Previews;
+using Hhs.Login;
 using static Hhs.Hosting.Tests.Login.Previews.PreviewedRecord;
 
 namespace Hhs.Hosting.Tests.Login.Replay;

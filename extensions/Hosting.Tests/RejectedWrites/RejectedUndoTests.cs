@@ -1,6 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Peer.Store;
+using Hhs.Loop;
 using Hhs.Peer.Tests.Store;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Peer;
-using Hhs.Peer.Store;
 using Hhs.Peer.Tests.Store;
-using Hhs.Protocols.Login;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
 
 namespace Hhs.Hosting.Tests.Login.Replay;

@@ -1,15 +1,12 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
 using Hhs.Hosting.Tests.Login.Transactions;
-using Hhs.Model.Identity;
-using Hhs.Model.Types;
+using Hhs.Login;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Space;
-using Hhs.Peer;
-using Hhs.Peer.Store;
 using Hhs.Peer.Tests.Store;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
 
 namespace Hhs.Hosting.Tests.Login.Replay;

@@ -1,12 +1,11 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
 using Hhs.Hosting.Tests.Login.Transactions;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Model.Types.Record;
-using Hhs.Peer;
-using Hhs.Peer.Login;
-using Hhs.Peer.Store;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
 

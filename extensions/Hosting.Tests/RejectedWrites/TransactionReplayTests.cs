@@ -1,8 +1,8 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Record;
-using Hhs.Peer.Store;
 using Hhs.Peer.Tests.Store;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
 using static Hhs.Hosting.Tests.Login.Replay.PartsTable;

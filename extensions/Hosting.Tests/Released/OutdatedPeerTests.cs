@@ -1,8 +1,8 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Hosting.Tests.Login;
+using Hhs.Login;
 using Hhs.Peer;
-using Hhs.Protocols.Login;
+using Hhs.Sqlite;
 using static Hhs.Hosting.Tests.Released.ReleasedRecoveryTests;
 
 namespace Hhs.Hosting.Tests.Released;

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Spaces;
 using Hhs.Peer;
 using Microsoft.Extensions.DependencyInjection;
 

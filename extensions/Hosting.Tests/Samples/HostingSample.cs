@@ -54,7 +54,7 @@ public sealed class HostingSample : IDisposable
     public async Task An_admin_reads_the_report_of_a_recovery_and_ends_it()
     {
         using var folder = new DataFolder();
-        Actors.Settings.IdentityFile.LoadOrCreate(Path.Combine(folder.Path, "identity.json"));
+        Hhs.Actors.IdentityFile.LoadOrCreate(Path.Combine(folder.Path, "identity.json"));
         var builder = CreateBuilder();
         builder.Configuration["Hhs:restored"] = "2027-01-31";
         builder.Configuration["Hhs:data-directory"] = folder.Path;

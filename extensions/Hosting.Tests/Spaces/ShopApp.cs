@@ -1,5 +1,6 @@
 // Program.cs of a web project
 using Hhs.Actors.Collections;
+using Hhs.Replicas;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;

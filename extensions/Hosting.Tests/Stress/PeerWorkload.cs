@@ -3,14 +3,13 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
-using Hhs.Actors.Spaces;
 using Hhs.Groups;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Counter;
 using Hhs.Peer;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Stress;
 

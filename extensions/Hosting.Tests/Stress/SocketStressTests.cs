@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Hosting.Tests.Recovery;
-using Hhs.Protocols.Login;
+using Hhs.Login;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting.Tests.Stress;

@@ -1,8 +1,10 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Hosting.Tests.Login;
+using Hhs.Login;
 using Hhs.Model;
-using Hhs.Peer;
+using Hhs.Replicas;
+using Card = Hhs.Hosting.Tests.Login.Card;
 
 namespace Hhs.Hosting.Tests.Tabs;
 
@@ -81,8 +83,8 @@ public sealed class CommitTests : TabTest
             slow.Tab.OnLoaded = null;
             Browser.Database.Owner = null;
             if (step == "the new key") return;
-            if (step == "the first commit") throw new Peer.App.StoreTakenOverException();
-            slow.Tab.Raise(Peer.App.TabEvent.LockLost);
+            if (step == "the first commit") throw new Hhs.Loop.StoreTakenOverException();
+            slow.Tab.Raise(Hhs.Loop.TabEvent.LockLost);
             throw new JournalException(JournalFault.Locked, "IndexedDB does not answer");
         };
 

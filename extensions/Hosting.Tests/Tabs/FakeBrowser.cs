@@ -1,5 +1,5 @@
-using Hhs.Actors.Objects;
-using Hhs.Peer.App;
+using Hhs.Loop;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Tabs;
 

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Journal;
-using Hhs.Peer.App;
-using Hhs.Peer.Store;
+using Hhs.Loop;
 using Hhs.Peer.Tests.Store;
 
 namespace Hhs.Hosting.Tests.Tabs;

@@ -1,9 +1,8 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Node;
-using Hhs.Hosting.Tests.Login;
 using Hhs.Hosting.Tests.Stress;
+using Hhs.Loop;
 using Hhs.Model;
-using Hhs.Peer.App;
 
 namespace Hhs.Hosting.Tests.Tabs;
 

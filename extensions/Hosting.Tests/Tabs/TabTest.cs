@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Hosting.Tests.Login;
+using Hhs.Loop;
 using Hhs.Peer;
-using Hhs.Peer.App;
 
 namespace Hhs.Hosting.Tests.Tabs;
 

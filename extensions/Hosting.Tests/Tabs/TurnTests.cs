@@ -92,7 +92,7 @@ public sealed class TurnTests : TabTest
         await Task.WhenAll(ShowsAsync(all, "new"), ShowsAsync(query, "new"));
         Assert.Equal((null, null), (all.Error, query.Error));
 
-        first.Tab.Raise(Peer.App.TabEvent.Hidden);
+        first.Tab.Raise(Hhs.Loop.TabEvent.Hidden);
         await second.TakeOverAsync(first);
         await server.GiveAsync("ann", Access.None);
         await second.App.CloseCollectionAsync("boards/a", Cancel);

@@ -1,5 +1,5 @@
 using System.Security.Claims;
-using Hhs.Actors.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

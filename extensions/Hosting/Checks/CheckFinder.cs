@@ -1,8 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Capabilities;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting;

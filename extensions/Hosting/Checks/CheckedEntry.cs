@@ -1,6 +1,6 @@
 using System.Security.Claims;
-using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Security.Claims;
 using System.Text;
-using Hhs.Actors.Collections;
-using Hhs.Actors.Mesh;
-using Hhs.Actors.Objects;
+using Hhs.Actors;
+using Hhs.Login;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 

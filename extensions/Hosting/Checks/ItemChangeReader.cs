@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,6 +1,5 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

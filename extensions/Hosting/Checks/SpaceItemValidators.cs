@@ -1,5 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Spaces;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

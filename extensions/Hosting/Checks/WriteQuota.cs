@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Mesh;
 using Hhs.Actors.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;

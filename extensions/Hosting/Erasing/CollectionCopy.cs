@@ -2,11 +2,12 @@ using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
+using Hhs.Login;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 
@@ -29,7 +30,7 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
     /// <summary>For each writer except the server, the latest time that any of its entries claims, in Unix milliseconds.</summary>
     public required IReadOnlyDictionary<KeyId, long> LastTimes { get; init; }
 
-    /// <summary>The frozen object's <see cref="Actors.Objects.Landmarks"/>.</summary>
+    /// <summary>The frozen object's <see cref="Landmarks"/>.</summary>
     public required Position Landmarks { get; init; }
 
     /// <summary>Copies a frozen map, list, log or text.</summary>
@@ -53,7 +54,7 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
             {
                 SqlNonces = CopiedSqlEdits.NoncesIn(guarded, server.KeyId),
                 LastTimes = LastTimesOf(guarded, server.KeyId),
-                Landmarks = Actors.Objects.Landmarks.Of(source.Scope.Log),
+                Landmarks = Hhs.Login.Landmarks.Of(source.Scope.Log),
             };
         }
         catch (Exception) when (!journal.Contains(id, id))

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

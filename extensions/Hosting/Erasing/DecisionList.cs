@@ -1,6 +1,6 @@
 using System.Globalization;
-using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

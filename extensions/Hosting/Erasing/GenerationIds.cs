@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Protocols.Presence;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,12 +1,11 @@
+using Hhs.Actors;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
+using Hhs.Login;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,4 +1,4 @@
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 

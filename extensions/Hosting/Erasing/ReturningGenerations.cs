@@ -1,7 +1,7 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

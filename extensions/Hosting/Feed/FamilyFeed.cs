@@ -1,10 +1,11 @@
 using System.Runtime.CompilerServices;
 using Akka.Event;
+using Hhs.Actors;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

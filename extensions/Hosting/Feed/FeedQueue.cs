@@ -1,7 +1,6 @@
 using System.Diagnostics;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,5 +1,5 @@
-using Hhs.Actors.Collections;
-using Hhs.Actors.Mesh;
+using Hhs.Actors;
+using Hhs.Login;
 
 namespace Hhs.Hosting;
 

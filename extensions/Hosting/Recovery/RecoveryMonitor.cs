@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;

@@ -1,7 +1,6 @@
 using Hhs.Actors.Attachments;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,5 +1,5 @@
-using Hhs.Actors.Journal;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Objects;
+namespace Hhs.Login;
 
 /// <summary>The reason for refusing a second entry of a saved write. It names the saved entry, so that the device can wait for it.</summary>
 internal static class AlreadySaved

@@ -1,6 +1,7 @@
 using Hhs.Model.Types.Authority;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Marks the entries with which a restored server makes each saved write count once. Source: docs/protocol/checks.md#a-lost-receipt.</summary>
 internal static class Corrections

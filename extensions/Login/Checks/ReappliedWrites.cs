@@ -1,6 +1,7 @@
 using Hhs.Model.Types.Authority;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>The ignored writes that a restored server has applied again. They count, so they must be neither listed as rejected nor replayed.</summary>
 internal sealed class ReappliedWrites

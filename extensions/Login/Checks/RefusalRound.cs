@@ -1,6 +1,7 @@
 using System.Text;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Login;
 
 /// <summary>The refusal of one item in an entry. An empty key refuses the whole entry.</summary>
 internal readonly record struct EntryRefusal(ContentHash Entry, string Key, string Reason)

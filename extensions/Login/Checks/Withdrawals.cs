@@ -1,8 +1,7 @@
 using System.Text;
-using Hhs.Actors.Collections;
-using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>The format of a withdrawal, by which a device says that its user has undone a refused write, or has removed its item.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
-using Hhs.Peer.Objects;
+using Hhs.Loop;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Marks the collections that have no unsaved and no rejected writes, so that they can stay unloaded, also after a restart.</summary>
 /// <remarks>

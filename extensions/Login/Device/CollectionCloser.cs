@@ -1,10 +1,10 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Peer.Objects;
-using Hhs.Protocols.Login;
+using Hhs.Loop;
+using Hhs.Peer;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Closes a collection of the server: it deletes the device's copy, and frees the collection's place at the server.</summary>
 /// <remarks>The check for unsaved work and the deletion are one work item of the event loop, so no write can come between them.</remarks>

@@ -1,7 +1,7 @@
 using Hhs.Actors.Collections;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>One wait for the sync of a collection with the server. <see cref="WhyNotSynced"/> names the thing that is still missing.</summary>
 /// <remarks>

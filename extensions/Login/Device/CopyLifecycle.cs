@@ -1,9 +1,8 @@
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
-using Hhs.Peer.Objects;
-using Hhs.Protocols.Login;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Decides from the server's answers which object is the device's copy of a collection, and when that copy is moved or erased.</summary>
 /// <remarks>The methods run on the event loop, and return the store's error or null. After an error, the server's later messages must not be used.</remarks>

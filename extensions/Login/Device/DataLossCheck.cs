@@ -1,10 +1,11 @@
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
+using Hhs.Peer;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Finds data that may exist only on this device, before a sign-out deletes the store or a collection is deleted.</summary>
 internal sealed class DataLossCheck(CollectionTable table, ServerLink link, SyncStateTracker tracker, OpenObjects objects, Device device)

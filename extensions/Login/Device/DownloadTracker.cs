@@ -1,8 +1,8 @@
 using Hhs.Actors.Collections;
-using Hhs.Peer.Objects;
-using Hhs.Protocols.Login;
+using Hhs.Loop;
+using Hhs.Peer;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Measures the progress of the first downloads of the server's collections.</summary>
 /// <remarks>

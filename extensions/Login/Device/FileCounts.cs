@@ -1,6 +1,6 @@
-using Hhs.Peer.Objects;
+using Hhs.Loop;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Counts the attachments that the server lacks, adds them to a collection's unsaved writes, and only then publishes its state.</summary>
 /// <remarks>Otherwise the state would say "saved" when the server has an item but not the item's file. Use the class on the event loop.</remarks>

@@ -1,9 +1,10 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Peer.Objects;
-using Hhs.Protocols.Login;
+using Hhs.Loop;
+using Hhs.Peer;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Keeps the collections that the server lists on this device: it opens new names, and closes the names that have left a list.</summary>
 /// <remarks>

@@ -1,8 +1,9 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The stored list of the names that the server wants this device to hold for one family.</summary>
 internal sealed class KeptFamily(string family, IJournal journal)

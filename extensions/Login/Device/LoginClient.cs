@@ -1,13 +1,13 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
+using Hhs.Peer;
 using Hhs.Peer.Sessions;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The device's side of the login at an app's server. It opens the server's collections by name, and tracks the access to each of them.</summary>
 /// <remarks>

@@ -1,9 +1,9 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Applies the login to the open objects: it chooses the signing keys, and passes each object's events to the parts of the client.</summary>
 internal sealed class LoginHooks(LoginClient login, GenerationMover mover, OpenObjects objects) : IObjectHooks

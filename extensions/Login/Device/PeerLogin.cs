@@ -1,6 +1,6 @@
-using Hhs.Peer.Login;
+using Hhs.Loop;
 
-namespace Hhs.Peer;
+namespace Hhs.Login;
 
 /// <summary>Connects the <see cref="LoginClient"/> to a peer, which knows only its interface.</summary>
 internal static class PeerLogin

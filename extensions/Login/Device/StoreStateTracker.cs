@@ -1,6 +1,7 @@
 using Hhs.Actors.Collections;
+using Hhs.Peer;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Combines the sync states of all collections into one <see cref="StoreSyncState"/>.</summary>
 internal sealed class StoreStateTracker(CollectionTable table, SyncStateTracker states, KeptCollections kept, DownloadTracker downloads)

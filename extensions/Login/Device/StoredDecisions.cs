@@ -1,10 +1,9 @@
 using System.Globalization;
 using System.Text;
-using Hhs.Actors.Journal;
-using Hhs.Peer.Objects;
-using Hhs.Protocols.Login;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Keeps the server's encrypted records of its recent decisions, and returns them after the server was restored from a backup.</summary>
 /// <remarks>

@@ -1,9 +1,9 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Peer.Objects;
-using Hhs.Protocols.Login;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The server's descriptions of its item classes. They are stored, so that a page's queries give the same results offline.</summary>
 /// <remarks>All state belongs to the event loop.</remarks>

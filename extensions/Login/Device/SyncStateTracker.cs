@@ -1,14 +1,15 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
+using Hhs.Loop;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
-using Hhs.Peer.Objects;
+using Hhs.Peer;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Computes the <see cref="SyncState"/> of each collection of the server, and reports its changes.</summary>
 /// <remarks>

@@ -1,8 +1,8 @@
-using Hhs.Peer.Objects;
+using Hhs.Loop;
 using Hhs.Peer.Sessions;
-using Hhs.Protocols.Sync;
+using Hhs.Protocols;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Notices a sync that waits for the server without progress, shows that as its trouble, and reconnects.</summary>
 /// <remarks>

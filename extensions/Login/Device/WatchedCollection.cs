@@ -1,6 +1,6 @@
-using Hhs.Peer.Objects;
+using Hhs.Loop;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Measures for the <see cref="SyncWatchdog"/> whether one collection gets closer to its goal.</summary>
 /// <remarks>A longer log is no progress, because an upload can be stuck while other users' changes arrive, and a download while the user writes.</remarks>

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Login;
 
 /// <summary>The call behind a <see cref="Decision"/>. Stores and devices keep these numbers.</summary>
 internal enum DecisionKind : byte

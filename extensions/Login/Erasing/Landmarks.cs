@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Objects;
+namespace Hhs.Login;
 
 /// <summary>Chooses a few entries of a log that is about to be dropped. A device can later tell by them which of its entries the server had.</summary>
 /// <remarks>The heads alone are not enough, because the device may lack them. So entries at doubling distances from the end follow, as in Git.</remarks>

@@ -1,7 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Login;
 
 /// <summary>Loads objects from the store on demand, apart from their running instances.</summary>
 internal sealed class StoredObjectLoader(IJournal journal) : IForeignObjects

@@ -1,13 +1,12 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Replay;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Login;
 
 /// <summary>Describes saved writes for the report of a recovery.</summary>
 internal static class WriteListing

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Login;
+namespace Hhs.Login;
 
 /// <summary>A saved write that a restored server has lost, for the report of its recovery.</summary>
 /// <param name="Entry">The write's entry.</param>

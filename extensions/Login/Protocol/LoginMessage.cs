@@ -1,9 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Hhs.Actors.Collections;
-using Hhs.Model.Types.Authority;
+using Hhs.Protocols;
 
-namespace Hhs.Protocols.Login;
+namespace Hhs.Login;
 
 /// <summary>A control message between a device and an app's login server. It shares the WebSocket with the frames of the sync session.</summary>
 /// <remarks>Format: the byte <see cref="Mark"/>, then a JSON array of strings. Source: docs/protocol/login.md.</remarks>

@@ -1,10 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Hhs.Actors.Collections;
-using Hhs.Model.Types.Authority;
-using static Hhs.Protocols.Login.LoginMessage;
+using Hhs.Protocols;
+using static Hhs.Login.LoginMessage;
 
-namespace Hhs.Protocols.Login;
+namespace Hhs.Login;
 
 /// <summary>Writes and parses a <see cref="LoginMessage"/>. Source: docs/protocol/login.md.</summary>
 internal static class LoginMessageCodec

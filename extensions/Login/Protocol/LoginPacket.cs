@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Hhs.Protocols.Login;
+namespace Hhs.Login;
 
 /// <summary>A sync frame with the login messages that precede it, as one WebSocket message from the server.</summary>
 /// <remarks>

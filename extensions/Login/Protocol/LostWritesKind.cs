@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Login;
+namespace Hhs.Login;
 
 /// <summary>The role of one <see cref="LoginMessage.LostWrites"/> message. The numbers travel on the wire.</summary>
 internal enum LostWritesKind

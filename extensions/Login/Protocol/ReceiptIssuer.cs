@@ -1,10 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
-using Hhs.Model.Types.Sealed;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
-namespace Hhs.Protocols.Login;
+namespace Hhs.Login;
 
 /// <summary>Issues and verifies a server's receipts, which prove that the server has accepted a part of an object's history.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Collections;
+namespace Hhs.Login;
 
 /// <summary>The reasons in <c>trouble</c> while an app's server recovers from a restore. Source: docs/protocol/recovery.md.</summary>
 internal static class RecoveryTrouble

@@ -1,8 +1,8 @@
-using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Replays the writes of maps, lists, logs and texts.</summary>
 internal sealed class CollectionReplayRules : IReplayRules

@@ -1,7 +1,8 @@
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Writes a device's unsaved writes into a collection's next generation, after the server has forgotten the history.</summary>
 /// <remarks>

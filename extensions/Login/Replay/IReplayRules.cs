@@ -1,6 +1,7 @@
 using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>The part of a replay that depends on the kind of collection. Entries are named by their index in the log of <c>source</c>.</summary>
 internal interface IReplayRules

@@ -1,7 +1,7 @@
-using Hhs.Actors.Collections;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Reads single items of a map at any version, without moving the cache in <see cref="MapItems"/>.</summary>
 internal static class ItemHistory

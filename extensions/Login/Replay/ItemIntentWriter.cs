@@ -1,7 +1,7 @@
-using Hhs.Actors.Collections;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Writes additions, edits and removals of items again.</summary>
 internal static class ItemIntentWriter

@@ -1,7 +1,7 @@
 using Hhs.Actors.Collections;
-using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Changes an item of a map or list.</summary>
 /// <param name="Key">The item's key.</param>

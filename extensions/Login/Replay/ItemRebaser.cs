@@ -1,6 +1,7 @@
 using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Turns writes of items in a forgotten history into writes that have only the user's own values, and otherwise the server's.</summary>
 /// <remarks>

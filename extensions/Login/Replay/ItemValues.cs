@@ -1,6 +1,6 @@
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Shows any item as a map of its properties. An item that is a single value, such as a string or an array, has one unnamed property.</summary>
 internal static class ItemValues

@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Carries out a <see cref="ReplayPlan"/>: it writes a device's good writes again, without the refused ones.</summary>
 /// <remarks>

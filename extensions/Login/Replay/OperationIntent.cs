@@ -1,7 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Model.Types.Sequence;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>An operation that is repeated as it was, such as an append to a log or an edit of a text.</summary>
 /// <param name="Operation">The payload without nonce, author and signature.</param>

@@ -2,7 +2,7 @@ using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Reads a change of a list's order in terms of keys, because the positions that the entry names may vanish with a refused entry.</summary>
 internal static class OrderIntentReader

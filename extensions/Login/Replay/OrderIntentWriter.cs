@@ -1,8 +1,8 @@
-using Hhs.Actors.Collections;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Writes changes of a list's order again.</summary>
 internal static class OrderIntentWriter

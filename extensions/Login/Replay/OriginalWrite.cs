@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>The entries that a replay reads as one write: a single entry, or the parts of a map's transaction.</summary>
 internal sealed class OriginalWrite

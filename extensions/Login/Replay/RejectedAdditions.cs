@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Finds the writes that would add an item alone, although the user has added it in a transaction that was rejected.</summary>
 /// <remarks>The replay of an edit adds a missing item. That would bring back an order without its lines.</remarks>

@@ -1,6 +1,4 @@
-using Hhs.Actors.Objects;
-
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>The role of an entry's signing key on this device.</summary>
 internal enum KeyRole

@@ -1,9 +1,9 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Writes replayed changes into an object in memory, and collects the changes that are rejected.</summary>
 /// <remarks>It uses no clock and no randomness. So two copies of one store write the same entries, and the server counts them once.</remarks>

@@ -1,7 +1,7 @@
-using Hhs.Actors.Collections;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Finds the user's own values in an item that a replay has added again, because she had edited it without seeing its removal.</summary>
 /// <remarks>The addition repeats the removed item's other values, which must not outlast an erasure.</remarks>

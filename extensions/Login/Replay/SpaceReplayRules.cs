@@ -3,10 +3,10 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Replays the unsaved transactions of a <see cref="ServedSpace"/>. Each is signed again as a whole, or rejected if a precondition fails.</summary>
 /// <remarks>A replayed transaction records its first entry, so an app can follow it by the hash that it got when it wrote the transaction.</remarks>

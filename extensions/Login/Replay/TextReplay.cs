@@ -1,8 +1,7 @@
 using Hhs.Actors.Collections;
-using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Moves unsaved edits to a text that has no history in common with the edited one.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Writes a map's <see cref="ItemTransaction"/> again, or rejects all its items.</summary>
 internal static class TransactionReplay

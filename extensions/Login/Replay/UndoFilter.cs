@@ -1,6 +1,6 @@
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Takes the parts out of an undo that take back a rejected write. Otherwise the undo of a refused "add 5" would subtract 5.</summary>
 /// <remarks>

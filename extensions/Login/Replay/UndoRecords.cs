@@ -1,8 +1,8 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Stores which writes each undo, redo, revert or restore of a device has taken back. Its entries alone do not show that.</summary>
 /// <remarks>

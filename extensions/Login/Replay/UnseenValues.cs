@@ -1,7 +1,7 @@
-using Hhs.Actors.Collections;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Marks the replays that replace a value which their author has never seen. Source: docs/protocol/checks.md#one-call-for-each-write.</summary>
 /// <remarks>

@@ -1,8 +1,7 @@
 using Hhs.Actors.Attachments;
-using Hhs.Actors.Collections;
-using Hhs.Actors.Spaces;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Separates the user's change of a JSON value from the parts that she has left alone, also inside nested objects and arrays.</summary>
 /// <remarks>

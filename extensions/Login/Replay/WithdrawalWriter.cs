@@ -1,6 +1,7 @@
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>Writes <see cref="Withdrawals"/> for the removals and undos that a refusal has left without effect.</summary>
 /// <remarks>The device cannot know whether the server had saved the refused write before a restore. If so, a teammate can bring it back.</remarks>

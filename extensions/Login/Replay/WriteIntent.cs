@@ -1,6 +1,6 @@
 using Hhs.Actors.Collections;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Login;
 
 /// <summary>One change that a user has made, in a form that can be written again on another history. An entry has one intent for each item.</summary>
 /// <param name="Key">The key by which the server refuses this part of the entry; empty if the entry has no parts.</param>

@@ -3,8 +3,7 @@ using System.Text;
 using Dapper;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
-using Hhs.Sql.Kept;
-using Hhs.Sql.Sqlite;
+using Hhs.Replicas;
 using Microsoft.Data.Sqlite;
 
 namespace Hhs.Sql.Tests.Rounds;

@@ -6,8 +6,7 @@ using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
-using Hhs.Sql.Kept;
-using Hhs.Sql.Sqlite;
+using Hhs.Replicas;
 using Microsoft.Data.Sqlite;
 
 namespace Hhs.Sql.Tests.Rounds;

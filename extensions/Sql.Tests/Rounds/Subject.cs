@@ -3,12 +3,12 @@ using Dapper;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Set;
+using Hhs.Replicas;
 
 namespace Hhs.Sql.Tests.Rounds;
 

@@ -1,5 +1,5 @@
 using System.Data.Common;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 

@@ -1,7 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Spaces;
 using Hhs.Model;
+using Hhs.Replicas;
 
 namespace Hhs.Sql.Tests.Typed;
 

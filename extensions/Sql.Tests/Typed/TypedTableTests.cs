@@ -2,12 +2,8 @@ using System.Data.Common;
 using System.Text.Json.Serialization;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
 using Hhs.Model.Json;
-using Hhs.Sql.Kept;
-using Hhs.Sql.Postgres;
-using Hhs.Sql.Sqlite;
 
 namespace Hhs.Sql.Tests.Typed;
 

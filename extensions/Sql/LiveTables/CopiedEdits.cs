@@ -1,4 +1,4 @@
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>Completes the pending edits that had reached a collection before its history was forgotten. The collection's copy includes them.</summary>
 internal static class CopiedEdits

@@ -1,4 +1,4 @@
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>Builds the view <c>hhs_dangling</c>, which lists the references between tables whose target row does not exist.</summary>
 internal static class DanglingReferences

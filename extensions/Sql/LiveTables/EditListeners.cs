@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Hhs.Actors.Node;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>Subscribers that receive the outcome of each edit as soon as it is known.</summary>
 internal sealed class EditListeners

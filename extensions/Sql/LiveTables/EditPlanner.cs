@@ -2,8 +2,9 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.GrowSet;
+using Hhs.Replicas;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>Batch of consecutive edits, with the operations that apply it. Either all operations are written, or none.</summary>
 /// <param name="Edits">The edits.</param>

@@ -1,8 +1,8 @@
 using System.Data.Common;
 using System.Globalization;
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>Edit that any program has made in a live table, as a trigger recorded it.</summary>
 /// <param name="Number">The edit's sequence number among all edits in the database.</param>

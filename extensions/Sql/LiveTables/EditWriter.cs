@@ -1,7 +1,8 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>
 /// Writes a table's SQL edits to its object in order. The first edit is based on the version that the table shows.

@@ -1,6 +1,7 @@
 using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>State of one item after some edits of its row.</summary>
 internal sealed class EditedItem

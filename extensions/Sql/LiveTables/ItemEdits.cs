@@ -2,8 +2,9 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>
 /// Translates the SQL edits of a table into operations on a map, or on a list whose items have keys.

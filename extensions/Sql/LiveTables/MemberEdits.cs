@@ -2,8 +2,9 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>
 /// Translates the SQL edits of one table into the operations of a transaction in a space.

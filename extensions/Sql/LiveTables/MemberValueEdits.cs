@@ -2,10 +2,10 @@ using System.Numerics;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Parts;
 using Hhs.Model.Types.Register;
+using Hhs.Replicas;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>
 /// Translates the SQL edits of a counter, register or text into the operations and preconditions of a transaction.

@@ -1,8 +1,9 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model.Types.Sequence;
+using Hhs.Replicas;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>
 /// Syncs one table with its object, within one database transaction.

@@ -1,4 +1,4 @@
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>
 /// Reconstructs the descriptions of a table's columns from the items of its object. This is needed if the table's definition is lost.

@@ -2,8 +2,9 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Sequence;
+using Hhs.Replicas;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>Translates the edits of a sequence's table. Each key is the stable id of an item, and an update replaces the item with a new one.</summary>
 /// <param name="table">The table.</param>

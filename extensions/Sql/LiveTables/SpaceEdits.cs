@@ -2,7 +2,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>Writes SQL edits to a space. Each SQL transaction becomes one transaction in the space.</summary>
 /// <remarks>

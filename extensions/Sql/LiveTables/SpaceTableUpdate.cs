@@ -7,8 +7,9 @@ using Hhs.Model.Settling;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>
 /// Syncs all tables of a space, within one database transaction.

@@ -2,7 +2,7 @@ using System.Data.Common;
 using System.Globalization;
 using System.Text.Json;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>Definition and state of one live table, stored as a row of <c>hhs_tables</c>.</summary>
 /// <param name="Name">The table's name.</param>

@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>Presents a text, counter or register as a single row. All objects of these types share the table <c>hhs_values</c>.</summary>
 /// <param name="name">The name of the row.</param>

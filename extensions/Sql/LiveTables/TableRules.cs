@@ -1,4 +1,4 @@
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>Defines which SQL statements the triggers of a live table reject. SQLite and PostgreSQL share these rules.</summary>
 /// <param name="definition">The table's definition.</param>

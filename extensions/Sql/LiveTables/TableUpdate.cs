@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using Hhs.Actors.Node;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>The state of one table during one sync transaction. Collects the outcomes of the table's edits, and writes its rows.</summary>
 /// <param name="database">The database that contains the table.</param>

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using Hhs.Actors.Node;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>A database that contains live tables (tables that mirror replicated objects), alongside any tables of the user.</summary>
 /// <remarks>

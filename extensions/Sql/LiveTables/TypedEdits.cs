@@ -1,7 +1,6 @@
-using Hhs.Actors.Collections;
-using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>
 /// Adjusts edited values whose meaning depends on the item's previous value.

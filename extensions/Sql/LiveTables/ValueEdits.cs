@@ -2,12 +2,12 @@ using System.Numerics;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Parts;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Register;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>
 /// Translates the SQL edits of a counter, text or register into operations.

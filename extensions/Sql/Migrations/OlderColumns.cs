@@ -1,4 +1,4 @@
-namespace Hhs.Sql.Kept;
+namespace Hhs.Sql;
 
 /// <summary>Reads the column definitions of earlier releases, which did not store what a column shows.</summary>
 internal static class OlderColumns

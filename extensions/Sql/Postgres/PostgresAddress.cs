@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Hhs.Actors.Journal.Postgres;
+using Hhs.Actors;
 
-namespace Hhs.Sql.Postgres;
+namespace Hhs.Sql;
 
 /// <summary>Parses and displays PostgreSQL addresses in the URI format of PostgreSQL's own tools.</summary>
 internal static partial class PostgresAddress

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Sql.Postgres;
+namespace Hhs.Sql;
 
 /// <summary>Reads the cells that the PostgreSQL triggers record as JSON.</summary>
 internal static class PostgresCells

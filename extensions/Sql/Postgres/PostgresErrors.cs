@@ -4,7 +4,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using Npgsql;
 
-namespace Hhs.Sql.Postgres;
+namespace Hhs.Sql;
 
 /// <summary>Translates PostgreSQL errors and connection errors into messages that tell the user what to do.</summary>
 internal static class PostgresErrors

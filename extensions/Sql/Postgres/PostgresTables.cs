@@ -2,11 +2,10 @@ using System.Data;
 using System.Data.Common;
 using System.Globalization;
 using System.Text;
-using Hhs.Actors.Journal.Postgres;
-using Hhs.Sql.Kept;
+using Hhs.Actors;
 using Npgsql;
 
-namespace Hhs.Sql.Postgres;
+namespace Hhs.Sql;
 
 /// <summary>PostgreSQL database that contains live tables.</summary>
 internal sealed class PostgresTables : TablesDatabase

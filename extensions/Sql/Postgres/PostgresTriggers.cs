@@ -1,10 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
-using Hhs.Sql.Kept;
 using Npgsql;
-using static Hhs.Sql.Kept.TableRules;
+using static Hhs.Sql.TableRules;
 
-namespace Hhs.Sql.Postgres;
+namespace Hhs.Sql;
 
 /// <summary>The PostgreSQL triggers of one live table, which record or reject the writes of other programs.</summary>
 /// <remarks>

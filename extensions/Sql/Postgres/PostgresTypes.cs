@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
-namespace Hhs.Sql.Postgres;
+namespace Hhs.Sql;
 
 /// <summary>Column types and value formats of typed tables in PostgreSQL. They match the default mappings of Npgsql.</summary>
 internal static partial class PostgresTypes

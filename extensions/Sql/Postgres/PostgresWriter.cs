@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
-namespace Hhs.Sql.Postgres;
+namespace Hhs.Sql;
 
 /// <summary>Writes the rows of one PostgreSQL table in batches.</summary>
 internal sealed partial class PostgresWriter : IRowWriter

@@ -1,8 +1,9 @@
 using System.Text.Json;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Journal.Postgres;
+using Hhs.Actors;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
-namespace Hhs.Sql.Postgres;
+namespace Hhs.Sql;
 
 /// <summary>The passwords of the registered databases. They are in a file that only its owner can read, so that the store and its backups lack them.</summary>
 /// <param name="folder">The node's data folder, or null if it has none.</param>

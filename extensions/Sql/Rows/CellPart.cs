@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization.Metadata;
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
 namespace Hhs.Sql;
 

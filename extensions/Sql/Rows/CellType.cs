@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
 namespace Hhs.Sql;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
 namespace Hhs.Sql;
 

@@ -1,5 +1,5 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Sql;
 

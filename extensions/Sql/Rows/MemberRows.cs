@@ -3,7 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Log;
-using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Sql;
 

@@ -7,8 +7,8 @@ using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sequence;
+using Hhs.Replicas;
 
 namespace Hhs.Sql;
 

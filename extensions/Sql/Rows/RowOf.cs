@@ -1,7 +1,7 @@
 using System.Globalization;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Log;
+using Hhs.Replicas;
 
 namespace Hhs.Sql;
 

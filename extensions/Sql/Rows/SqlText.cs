@@ -1,6 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
-using Hhs.Actors.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Sql;
 

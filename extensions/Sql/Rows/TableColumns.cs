@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
 namespace Hhs.Sql;
 

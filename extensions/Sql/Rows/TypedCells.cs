@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Globalization;
 using Hhs.Actors.Collections;
-using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
 namespace Hhs.Sql;
 

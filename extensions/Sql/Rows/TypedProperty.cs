@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Sql;
 

@@ -4,14 +4,13 @@ using System.Text.Json;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Parts;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Register;
-using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 
-namespace Hhs.Sql.Sqlite;
+namespace Hhs.Sql;
 
 /// <summary>In-memory SQLite database for one query. An object is loaded as a table when the query refers to it.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using Hhs.Actors.Node;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 
-namespace Hhs.Sql.Sqlite;
+namespace Hhs.Sql;
 
 /// <summary>Enforces the cancellation and the memory limit of one query, from its first row to its last.</summary>
 /// <remarks>

@@ -3,7 +3,7 @@ using System.Data;
 using System.Data.Common;
 using Microsoft.Data.Sqlite;
 
-namespace Hhs.Sql.Sqlite;
+namespace Hhs.Sql;
 
 /// <summary>Data reader for a query's rows. SQLite computes each row when it is read, so every read can be cancelled or exceed the memory limit.</summary>
 /// <param name="rows">SQLite's reader.</param>

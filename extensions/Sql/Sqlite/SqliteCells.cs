@@ -1,8 +1,8 @@
 using System.Globalization;
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 using Microsoft.Data.Sqlite;
 
-namespace Hhs.Sql.Sqlite;
+namespace Hhs.Sql;
 
 /// <summary>Converts between the values of objects and SQLite's cells, and converts names to SQLite identifiers.</summary>
 internal static class SqliteCells

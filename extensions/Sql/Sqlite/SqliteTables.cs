@@ -1,12 +1,11 @@
 using System.Data;
 using System.Data.Common;
-using Hhs.Actors;
-using Hhs.Actors.Journal;
-using Hhs.Sql.Kept;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 
-namespace Hhs.Sql.Sqlite;
+namespace Hhs.Sql;
 
 /// <summary>SQLite file that contains live tables.</summary>
 /// <remarks>

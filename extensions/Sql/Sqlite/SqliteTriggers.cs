@@ -1,8 +1,7 @@
-using Hhs.Sql.Kept;
 using Microsoft.Data.Sqlite;
-using static Hhs.Sql.Kept.TableRules;
+using static Hhs.Sql.TableRules;
 
-namespace Hhs.Sql.Sqlite;
+namespace Hhs.Sql;
 
 /// <summary>The SQLite triggers of one live table, which record or reject the writes of other programs.</summary>
 /// <remarks>

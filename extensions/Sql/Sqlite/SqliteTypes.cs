@@ -1,6 +1,6 @@
 using Microsoft.Data.Sqlite;
 
-namespace Hhs.Sql.Sqlite;
+namespace Hhs.Sql;
 
 /// <summary>
 /// The SQLite column types for typed tables. The columns need types because Microsoft.Data.Sqlite sends a decimal parameter as a string.

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using Microsoft.Data.Sqlite;
 
-namespace Hhs.Sql.Sqlite;
+namespace Hhs.Sql;
 
 /// <summary>Writes the rows of one SQLite table, one at a time.</summary>
 internal sealed class SqliteWriter : IRowWriter

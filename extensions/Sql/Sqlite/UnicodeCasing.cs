@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 using ADRaffy.ENSNormalize;
 using Microsoft.Data.Sqlite;
 
-namespace Hhs.Sql.Sqlite;
+namespace Hhs.Sql;
 
 /// <summary>Unicode-aware replacements for SQLite's <c>lower</c>, <c>upper</c>, <c>like</c> and <c>nocase</c>, which handle only ASCII letters.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
 using Akka.Configuration;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Configuration;
+namespace Hhs.Actors;
 
 /// <summary>Reads and validates HOCON values. An invalid value throws a <see cref="ConfigurationException"/> that names the key.</summary>
 internal class ConfigReader(Config config)

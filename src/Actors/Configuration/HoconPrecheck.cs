@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Hhs.Actors.Configuration;
+namespace Hhs.Actors;
 
 /// <summary>Checks HOCON text from users before Akka's parser gets it.</summary>
 /// <remarks>That parser loops forever and uses ever more memory if a list contains a character that is allowed only inside quotes.</remarks>

@@ -1,7 +1,7 @@
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 
-namespace Hhs.Actors.Configuration;
+namespace Hhs.Actors;
 
 /// <summary>Picks sections from an app's HOCON.</summary>
 /// <remarks>If an app converts its .NET configuration to HOCON, an unrelated environment variable <c>HHS</c> turns <c>hhs</c> into a plain value.</remarks>

@@ -2,7 +2,7 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Microsoft.Extensions.Configuration;
 
-namespace Hhs.Actors.Configuration;
+namespace Hhs.Actors;
 
 /// <summary>Converts the section <c>Hhs</c> of a .NET configuration to the HOCON section <c>hhs</c>.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 
-namespace Hhs.Actors.Configuration;
+namespace Hhs.Actors;
 
 /// <summary>Finds unknown keys under <c>hhs</c>, because HOCON silently accepts a mistyped key.</summary>
 internal static class UnknownKeys

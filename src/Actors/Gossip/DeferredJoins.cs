@@ -1,7 +1,6 @@
 using Hhs.Protocols;
-using Hhs.Protocols.Sync;
 
-namespace Hhs.Actors.Gossip;
+namespace Hhs.Actors;
 
 /// <summary>The logged-in devices that are being handed over to an activated object. Each joins the sync only when its hand-over is complete.</summary>
 /// <remarks>The hand-over tells which devices had the whole log. Those need no announcement, and get the next write as a push.</remarks>

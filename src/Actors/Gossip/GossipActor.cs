@@ -3,13 +3,11 @@ using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Passivation;
-using Hhs.Actors.Telemetry;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Gossip;
+namespace Hhs.Actors;
 
 /// <summary>Syncs one object with its peers: carries out the effects of <see cref="ObjectSync"/>.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Gossip;
+namespace Hhs.Actors;
 
 /// <summary>Events that the syncing actors of objects publish on Akka's event stream.</summary>
 internal static class GossipProtocol

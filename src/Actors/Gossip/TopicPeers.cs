@@ -1,10 +1,8 @@
 using Akka.Actor;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Telemetry;
 using Hhs.Protocols;
-using Hhs.Protocols.Sync;
 
-namespace Hhs.Actors.Gossip;
+namespace Hhs.Actors;
 
 /// <summary>The sessions that sync one topic, keyed by the peer ids that the sync state machine uses.</summary>
 internal sealed class TopicPeers(string topic)

@@ -1,6 +1,8 @@
 using System.Runtime.Versioning;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Actors;
 
 /// <summary>Creates the folder for a node's store and identity. Git must ignore both, because anyone with the identity file can act as the node.</summary>
 internal static class DataFolder

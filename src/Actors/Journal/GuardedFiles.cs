@@ -1,6 +1,9 @@
 using System.Runtime.Serialization;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Actors;
 
 /// <summary>Keeps commands that write a file, such as an export or a backup, from overwriting a node's own files, such as its store or identity.</summary>
 /// <remarks>

@@ -1,9 +1,11 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Actors;
 
 /// <summary>Group commit: combines the batches of many objects into one durable write, and then acknowledges each batch.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
 using Akka.Configuration;
+using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Base class for a store implementation that lives in another assembly, so that programs which do not use it need not reference its packages.
@@ -19,5 +20,5 @@ internal abstract class JournalPlugin
             "hhs.journal.provider = akka-persistence: this provider needs Hhs.Cluster, which is missing. Add that package, or choose sqlite or postgresql");
     }
 
-    private const string PluginTypeName = "Hhs.Cluster.Journal.AkkaPersistencePlugin, Hhs.Cluster";
+    private const string PluginTypeName = "Hhs.Cluster.AkkaPersistencePlugin, Hhs.Cluster";
 }

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Actors;
 
 /// <summary>Messages to and from <see cref="JournalActor"/>.</summary>
 internal static class JournalProtocol

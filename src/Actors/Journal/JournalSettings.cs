@@ -1,5 +1,4 @@
 using Akka.Configuration;
-using Hhs.Actors.Configuration;
 using Hhs.Actors.Journal.Postgres;
 
 namespace Hhs.Actors.Journal;

@@ -1,7 +1,8 @@
-using Hhs.Actors.Journal.Postgres;
-using Hhs.Actors.Private;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Actors;
 
 /// <summary>Opens the store that the settings select.</summary>
 internal static class JournalStore

@@ -1,6 +1,8 @@
-using Hhs.Actors.Journal.Postgres;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Actors;
 
 /// <summary>The roles of a store that only a node uses. <see cref="JournalRoles"/> has the others.</summary>
 internal static class NodeJournalRoles

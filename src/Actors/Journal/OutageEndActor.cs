@@ -1,8 +1,6 @@
 using Akka.Actor;
-using Hhs.Actors.Journal.Postgres;
-using Hhs.Actors.Telemetry;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Actors;
 
 /// <summary>Ends all waits for an unreachable database when the node stops. Otherwise a blocked actor would keep the node from stopping.</summary>
 internal sealed class OutageEndActor : HandlerActor

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Actors.Journal.Postgres;
+using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Wraps a store so that its calls keep retrying after the usual timeout (<c>give-up-after</c>), until the database server is reachable

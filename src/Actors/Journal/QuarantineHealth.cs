@@ -1,5 +1,8 @@
 
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+using Hhs.Sqlite;
+
+namespace Hhs.Actors;
 
 /// <summary>Reports to a health check how many damaged entries a store has set aside (quarantined).</summary>
 internal static class QuarantineHealth

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Journal;
+namespace Hhs.Actors;
 
 /// <summary>Messages about the settings that several nodes share in one store.</summary>
 internal static class SharedSettings

@@ -1,8 +1,9 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Dispatch;
+using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Actors;
 
 /// <summary>Keeps asynchronous work that calls a database server off the thread pool, which heartbeats, the web server and the app need.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
 using Akka.Actor;
+using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Actors;
 
 /// <summary>Runs store calls on a bounded number of dedicated threads, because they can block for as long as a database is unreachable.</summary>
 /// <remarks>For work with awaits between its store calls, see <see cref="StoreScheduler"/>.</remarks>

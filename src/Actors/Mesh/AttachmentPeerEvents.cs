@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>Events that a node's sessions raise for its attachment manager when a peer has joined or has asked for an attachment.</summary>
 internal sealed class AttachmentPeerEvents

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>Immutable set of all topics (object ids) that a node syncs, split by whether they have an allow list.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>Makes the periodic checks of many sessions fall together, because waking a thread costs an idle server more than the check itself.</summary>
 internal static class CheckTimes

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>A node's topics as the sessions of logged-in devices see them, with the sessions that have subscribed to each topic.</summary>
 /// <remarks>

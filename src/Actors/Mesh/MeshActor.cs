@@ -3,18 +3,12 @@ using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Mesh;
 using Hhs.Actors.Transport;
 using Hhs.Protocols;
-using Hhs.Protocols.Doors;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Pool;
-using Hhs.Protocols.Presence;
-using Hhs.Protocols.Session;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>Connection manager of a node. Listens, dials peers, and starts one session actor for each connection.</summary>
 /// <remarks>

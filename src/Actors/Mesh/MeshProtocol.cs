@@ -1,8 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using Hhs.Protocols;
-using Hhs.Protocols.PeerExchange;
-using Hhs.Protocols.Pool;
 using Hhs.Protocols.Relay;
 using Hhs.Protocols.Swarm;
 
@@ -332,7 +330,7 @@ public static class MeshProtocol
 
     internal sealed record Admitted;
 
-    /// <summary>Asks a session to check whether its connection is still alive: see <see cref="Protocols.Session.PeerSession.Probe"/>.</summary>
+    /// <summary>Asks a session to check whether its connection is still alive: see <see cref="PeerSession.Probe"/>.</summary>
     internal sealed record Probe;
 
     /// <summary>Asks a session to close its connection.</summary>

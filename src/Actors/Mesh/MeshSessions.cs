@@ -1,8 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
+using Hhs.Actors.Mesh;
 using Hhs.Protocols;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>The mesh's sessions, with indexes, so that work for one topic or one peer never visits all logged-in devices.</summary>
 internal sealed class MeshSessions(LoginTopics logins, MeshSettings settings)

@@ -1,6 +1,7 @@
 using Akka.Actor;
+using Hhs.Actors.Mesh;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>The mesh's table of topics: the channel of each, and the keys that may sync it. Only the mesh uses this class.</summary>
 /// <remarks>

@@ -1,18 +1,12 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Mesh;
 using Hhs.Actors.Transport;
 using Hhs.Protocols;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Presence;
 using Hhs.Protocols.Relay;
-using Hhs.Protocols.Session;
-using Hhs.Protocols.Wire;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Actor for one connection to one peer. Passes received frames to its <see cref="PeerSession"/> state machine, and executes the resulting effects.

@@ -1,9 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Actors.Attachments;
+using Hhs.Protocols;
 using Hhs.Protocols.Relay;
-using Hhs.Protocols.Session;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>
 /// The topics (ids of objects) that one peer may sync with this node.
@@ -40,7 +40,7 @@ internal sealed class PeerTopics : IOpenTopics, IStoppedTopics
     /// <summary>
     /// The first topic (object id) that this node requested, or null if none was left to request.
     /// It is set only when this node dials a peer that runs the TypeScript implementation.
-    /// It is reported as <see cref="Protocols.Pool.SessionEnd.FirstTopic"/>.
+    /// It is reported as <see cref="SessionEnd.FirstTopic"/>.
     /// </summary>
     public string? FirstRequested { get; private set; }
 

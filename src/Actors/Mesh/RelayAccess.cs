@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Hhs.Protocols.Relay;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>Gives sessions access to this node's relay. To peers that are not allowed, the node behaves as if it had no relay.</summary>
 /// <param name="Actor">The node's <c>RelayDeskActor</c>, which forwards requests to the relay.</param>

@@ -1,13 +1,12 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
+using Hhs.Actors.Mesh;
 using Hhs.Actors.Transport;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Pool;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>Dependencies and settings of a <see cref="PeerSessionActor"/>.</summary>
 /// <param name="Connection">The connection, which has not been started yet.</param>

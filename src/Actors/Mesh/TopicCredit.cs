@@ -1,6 +1,6 @@
 using Hhs.Actors.Transport;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>Counts the received bytes of one synced object that the object's actor has not processed yet. The count is used for back-pressure.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>Allow list of a topic. To peers with other keys, the node behaves as if it did not have the topic.</summary>
 /// <param name="Keys">The key ids that may sync the topic, or null to allow every key.</param>

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>The topics that a logged-in device may sync: those on its allow list, and attachments. Only the device's session uses this class.</summary>
 /// <remarks>The subscription to an attachment begins at its first use, and ends with the session.</remarks>

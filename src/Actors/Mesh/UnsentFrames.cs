@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Queue of a session's unsent frames.

@@ -1,9 +1,10 @@
 using System.Threading.Channels;
 using Akka.Actor;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Telemetry;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Actor that subscribes to an object's changes, and writes them to the channel that the app reads.</summary>
 internal sealed class ChangeSubscriber : HandlerActor, IWithTimers

@@ -1,7 +1,7 @@
 using Akka.Configuration;
 using Akka.Dispatch;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Configures a dispatcher that gives each actor a dedicated thread.</summary>
 internal sealed class DedicatedThreadDispatcher(Config config, IDispatcherPrerequisites prerequisites) : MessageDispatcherConfigurator(config, prerequisites)

@@ -1,6 +1,6 @@
 using Akka.Dispatch;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Executor that runs a dispatcher's work on up to <paramref name="countMax"/> threads of its own, which block as soon as there is no work.</summary>
 /// <remarks>

@@ -1,9 +1,8 @@
 using Akka.Actor;
-using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Actors.Telemetry;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Sends an app's actor the <see cref="HhsNode"/> of a supervised node, and ends that facade when the node stops, fails or restarts.</summary>
 internal sealed class FacadeActor : HandlerActor

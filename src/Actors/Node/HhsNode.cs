@@ -7,10 +7,8 @@ using Akka.Configuration;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Settings;
-using Hhs.Actors.Spaces;
 using Hhs.Actors.Telemetry;
 using Hhs.Groups;
 using Hhs.Model.Types.Authority;
@@ -24,6 +22,7 @@ using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Node;
 

@@ -1,9 +1,10 @@
 using Akka.Event;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Objects;
-using Hhs.Protocols.Invitation;
+using Hhs.Actors.Node;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Finds peers that hold an object, such as relays. An invitation names these peers if this node cannot be dialled.</summary>
 /// <param name="client">The client of this node.</param>

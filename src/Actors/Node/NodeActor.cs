@@ -1,20 +1,20 @@
+using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
 using System.Text;
-using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Settings;
-using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
-using Hhs.Model.States;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Root actor of a node: opens the store, starts and supervises the node's other actors, and routes messages to them.</summary>
 /// <remarks>

@@ -1,12 +1,10 @@
-using Hhs.Actors.LocalDevice;
-using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
+using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Actors.Tracker;
-using Hhs.Actors.Transport;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Says where peers can reach a node and its objects. Source: docs/operations/connections.md.</summary>
 internal sealed class NodeAddresses(NodeClient client, NodeProtocol.Ready ready, HhsSettings settings)

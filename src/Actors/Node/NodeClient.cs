@@ -4,17 +4,15 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Event;
-using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
-using Hhs.Actors.Spaces;
-using Hhs.Actors.Telemetry;
-using Hhs.Protocols.Presence;
+using Hhs.Protocols;
 using Hhs.Protocols.Relay;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Client through which handles call the node's actor. It puts a timeout on every request, and turns refusals into exceptions.</summary>
 internal sealed class NodeClient : IObjectHost, IPermissionsHost

@@ -1,7 +1,7 @@
 using Akka.Actor;
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 // A collection works only in its own process. Akka's marker lets an app pass it to a local actor when serialize-creators or serialize-messages is on.
 

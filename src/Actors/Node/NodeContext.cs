@@ -4,9 +4,9 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Transport;
-using Hhs.Protocols.Handshake;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>The core of a node, as its features see it. <see cref="NodeActor"/> fills it while the node starts.</summary>
 /// <remarks>Use it only on that actor's thread, except for <see cref="Settings"/> and <see cref="Warn"/>.</remarks>

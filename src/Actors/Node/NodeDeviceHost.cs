@@ -1,20 +1,15 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Event;
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Parts;
-using Hhs.Actors.PeerExchange;
-using Hhs.Actors.Relay;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tracker;
-using Hhs.Model.Types.Groups;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Lets <see cref="Device"/>, and the other code that nodes share with event-loop peers, use a node.</summary>
 internal sealed class NodeDeviceHost(NodeRuntime node) : IDeviceHost

@@ -1,10 +1,9 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Adds the dispatchers for a node's actors to an actor system.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System.Reflection;
 using Akka.Actor;
 using Akka.Event;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>The reason why a node cannot work. A supervised node sends it to itself when it is time to throw it to the supervisor.</summary>
 internal sealed record NodeFailure(Exception Cause) : INoSerializationVerificationNeeded, IDeadLetterSuppression

@@ -1,16 +1,12 @@
 using Akka.Actor;
-using Hhs.Actors.Attachments;
-using Hhs.Actors.Audiences;
-using Hhs.Actors.BlindRelay;
-using Hhs.Actors.Discovery;
 using Hhs.Actors.Mesh;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Relay;
-using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
-using Hhs.Protocols.Presence;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>The one place where a feature is registered with a node. <see cref="NodeActor"/> calls it at each step of its start.</summary>
 /// <remarks>The steps are in the order of the calls. A feature that has state keeps it in a class in its own folder, such as <see cref="NodeRelay"/>.</remarks>

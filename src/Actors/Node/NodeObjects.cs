@@ -1,9 +1,7 @@
 using Akka.Actor;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
 using Hhs.Model.Types.Authority;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Node;
 
@@ -157,7 +155,7 @@ public sealed class NodeObjects
     /// <summary>Imports entries, for example from a file, and validates them like a peer's. Returns the hash of the last entry that was stored.</summary>
     /// <param name="id">The object's id.</param>
     /// <param name="entries">The entries, in topological order.</param>
-    /// <param name="rules">The object's rule set, in the form of <see cref="Model.Types.Replica.StoredRuleSetName"/>, or null if it is unknown.</param>
+    /// <param name="rules">The object's rule set, in the form of <see cref="Hhs.Model.Replica.StoredRuleSetName"/>, or null if it is unknown.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The first entry is refused, or cannot be stored.</exception>
     internal async Task<ContentHash> TakeAsync(ContentHash id, IReadOnlyList<Entry> entries, string? rules, CancellationToken cancel)

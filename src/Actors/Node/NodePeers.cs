@@ -1,15 +1,12 @@
 using Akka.Actor;
 using Hhs.Actors.Audiences;
-using Hhs.Actors.BlindRelay;
 using Hhs.Actors.Discovery;
-using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tracker;
 using Hhs.Protocols.Relay;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Node;
 
@@ -123,7 +120,7 @@ public sealed class NodePeers
         await _client.AskAsync<Status.Success>(new AdmissionProtocol.AdmitGroupsOf(device), cancel: cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Shares an object, or marks one that is about to be created as unshared. See <see cref="LocalDevice.UnsharedObjects"/>.</summary>
+    /// <summary>Shares an object, or marks one that is about to be created as unshared. See <see cref="Hhs.Replicas.UnsharedObjects"/>.</summary>
     internal Task SetSharedAsync(ContentHash id, bool isShared, CancellationToken cancel) =>
         _client.AskAsync<Status.Success>(new AllowListsActor.SetShared(id, isShared), cancel: cancel);
 

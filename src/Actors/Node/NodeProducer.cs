@@ -1,7 +1,8 @@
 using Akka.Actor;
+using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Creates a <see cref="NodeActor"/>, and says how its failures are reported.</summary>
 /// <param name="Settings">The node's settings.</param>

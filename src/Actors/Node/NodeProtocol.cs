@@ -1,11 +1,10 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
-using Hhs.Actors.BlindRelay;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Tracker;
-using Hhs.Model.States;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Node;
 

@@ -1,10 +1,10 @@
 using Akka.Actor;
-using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
+using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Groups;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>The parts of a running node that live outside its actors. <see cref="HhsNode"/> is their public facade.</summary>
 /// <remarks>This class creates them when the node's actor is ready, and stops them in order. Any thread may use it.</remarks>

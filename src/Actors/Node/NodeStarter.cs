@@ -3,9 +3,10 @@ using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Event;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Starts a node as a top-level actor, and waits until it is ready.</summary>
 internal static class NodeStarter
@@ -114,12 +115,12 @@ internal static class NodeStarter
     public static readonly Config OwnSystemConfig = ConfigurationFactory.ParseString(
         """
         # Standard output is the program's.
-        akka.loggers = ["Hhs.Actors.Telemetry.StderrLogger, Hhs.Actors"]
+        akka.loggers = ["Hhs.Actors.StderrLogger, Hhs.Actors"]
         akka.loglevel = WARNING
         akka.stdout-loglevel = OFF
         akka.log-dead-letters = off
         akka.log-dead-letters-during-shutdown = off
-        akka.scheduler.implementation = "Hhs.Actors.Node.TimerScheduler, Hhs.Actors"
+        akka.scheduler.implementation = "Hhs.Actors.TimerScheduler, Hhs.Actors"
         # What a tcp:// connection reads in one go; Akka's own 512 bytes make many small steps.
         akka.io.tcp.disabled-buffer-pool.buffer-size = 16384
         """);

@@ -2,8 +2,9 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
+using Hhs.Sqlite;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Opens the store of a node with its locks, and closes it when no actor uses it any longer.</summary>
 internal sealed class NodeStore(HhsSettings settings)

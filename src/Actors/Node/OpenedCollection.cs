@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Registers a collection to be opened when the host app starts. Without this, the collection would be opened only at its first use.

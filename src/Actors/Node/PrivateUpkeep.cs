@@ -1,7 +1,8 @@
 using System.Diagnostics;
-using Hhs.Actors.Objects;
+using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>The background work for a node's private (end-to-end encrypted) objects. Source: docs/protocol/private.md.</summary>
 internal static class PrivateUpkeep

@@ -1,6 +1,7 @@
+using Hhs.Actors.Node;
 using Hhs.Protocols.Relay;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Reports to a health check that a relay's quotas keep it from storing data. The message names no key or object.</summary>
 internal static class RelayHealth

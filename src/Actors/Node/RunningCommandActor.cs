@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Telemetry;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Handles a command-line process that was using the same store when the node started.

@@ -1,7 +1,7 @@
 using Akka.Configuration;
 using Akka.Dispatch;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Configures a dispatcher whose actors share a pool of dedicated threads. The section <c>fork-join-executor</c> sets the pool's size.</summary>
 internal sealed class SharedThreadsDispatcher : MessageDispatcherConfigurator

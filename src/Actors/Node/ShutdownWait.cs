@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Akka;
 using Akka.Actor;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Makes the coordinated shutdown of an app's actor system wait for the pending calls of its nodes.</summary>
 /// <remarks>One task serves all nodes, because Akka never removes a shutdown task, and a supervisor can start any number of nodes.</remarks>

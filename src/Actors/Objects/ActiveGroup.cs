@@ -1,11 +1,11 @@
 using Akka.Actor;
-using Hhs.Actors.Gossip;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Objects;
 using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Actors;
 
 /// <summary>The part of an <see cref="ObjectActor"/> that runs a group: it connects the <see cref="GroupHost"/> to the gossip and journal actors.</summary>
 /// <remarks>It runs on the thread of the object's actor.</remarks>

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Actors;
 
 /// <summary>The objects that currently have an actor, ordered from the least to the most recently used.</summary>
 internal sealed class ActiveObjects

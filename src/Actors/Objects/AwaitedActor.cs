@@ -1,7 +1,7 @@
 using Akka.Actor;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Keeps trying to fetch the objects that the app has requested with <c>FollowAsync</c> and that no peer has supplied yet.

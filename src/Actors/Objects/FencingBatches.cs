@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Actors;
 
 /// <summary>Takes stored objects over for a cluster node without loading them. Only <see cref="ObjectOwnership"/> uses it.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Actors;
 
 /// <summary>The calls with which <see cref="ObjectOwnership"/> starts and stops this node's objects. They run on the registry's thread.</summary>
 internal interface IObjectRegistry

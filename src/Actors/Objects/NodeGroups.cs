@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Actors;
 
 /// <summary>Tracks which objects of a node are groups, which groups are loaded, and which have reached a relay's quota.</summary>
 /// <remarks>Thread-safe.</remarks>

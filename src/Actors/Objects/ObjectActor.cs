@@ -2,16 +2,14 @@ using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 using Akka.Actor;
 using Akka.Event;
-using Hhs.Actors.Gossip;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Passivation;
-using Hhs.Actors.Spaces;
-using Hhs.Actors.Telemetry;
-using Hhs.Model.Types.Groups;
+using Hhs.Actors.Objects;
+using Hhs.Protocols;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Actors;
 
 /// <summary>Actor of one replicated object: loads the object from the store, and carries out the effects of its <see cref="ObjectMachine"/>.</summary>
 /// <remarks>

@@ -1,9 +1,10 @@
 using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Passivation;
+using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Actors;
 
 /// <summary>Acquires and releases the objects of a cluster node, which shares its store with other nodes. A node without a cluster has no instance.</summary>
 /// <remarks>

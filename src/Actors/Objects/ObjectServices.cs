@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Akka.Actor;
-using Hhs.Actors.Gossip;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Mesh;
 using Hhs.Groups;
+using Hhs.Protocols;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Objects;
 

@@ -3,13 +3,10 @@ using Akka.Actor.Internal;
 using Akka.Event;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Parts;
-using Hhs.Actors.Passivation;
-using Hhs.Actors.Private;
-using Hhs.Actors.Spaces;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Actors;
 
 /// <summary>The registry of a node's objects: creates, activates and passivates them, and routes messages to their actors.</summary>
 /// <remarks>

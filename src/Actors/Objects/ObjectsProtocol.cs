@@ -1,6 +1,5 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Parts;
-using Hhs.Actors.Private;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Objects;
 

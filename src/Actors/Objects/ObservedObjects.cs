@@ -1,7 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
+using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Holds one object's own in-memory copies of the objects that it depends on, such as its permissions object.

@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Actors;
 
 /// <summary>Tells the registry whether an object without an actor is stored.</summary>
 /// <param name="journal">The store.</param>

@@ -1,6 +1,4 @@
-using Hhs.Actors.Passivation;
-
-namespace Hhs.Actors.Objects;
+namespace Hhs.Actors;
 
 /// <summary>The objects that peers need, and that wait because too many objects are active. An object counts once, however many peers need it.</summary>
 internal sealed class PendingActivations

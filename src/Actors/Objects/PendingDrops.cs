@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Actors;
 
 /// <summary>Tracks the objects that are being deleted, with the callers that wait for each deletion and the messages that are held until it ends.</summary>
 internal sealed class PendingDrops

@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Actors;
 
 /// <summary>Counts an object's notifications to each subscriber on another cluster node, so that the subscriber can notice a lost one.</summary>
 internal sealed class SentChanges

@@ -1,6 +1,7 @@
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Actors;
 
 /// <summary>Tracks the tracing spans of one object's entries, from their validation until they are stored.</summary>
 internal sealed class TracedEntries(LocalObject local)

@@ -1,7 +1,6 @@
 using Hhs.Protocols;
-using Hhs.Protocols.Wire;
 
-namespace Hhs.Actors.Passivation;
+namespace Hhs.Actors;
 
 /// <summary>Remembers which peers are in sync with a passivated object. A peer is in sync if its last announced frontier equals the object's.</summary>
 /// <remarks>

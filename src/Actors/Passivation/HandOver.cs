@@ -1,7 +1,7 @@
 using Hhs.Actors.Mesh;
 using Hhs.Protocols;
 
-namespace Hhs.Actors.Passivation;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Keeps a peer's sync messages in order while responsibility for an object passes from one actor to another, on passivation or activation.

@@ -1,6 +1,6 @@
 using Hhs.Protocols;
 
-namespace Hhs.Actors.Passivation;
+namespace Hhs.Actors;
 
 /// <summary>Buffers the messages that peers send to objects which are waiting to be activated, in order and within size limits.</summary>
 /// <param name="bytesMax">The limit in bytes for all peers together. One peer may use a quarter of it.</param>

@@ -1,6 +1,6 @@
 using Hhs.Protocols;
 
-namespace Hhs.Actors.Passivation;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Tracks the peers that sync passivated objects.

@@ -4,13 +4,11 @@ using Akka.Event;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Telemetry;
 using Hhs.Protocols;
-using Hhs.Protocols.Parts;
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Passivation;
+namespace Hhs.Actors;
 
 /// <summary>Talks to peers on behalf of all passivated objects: announces their frontiers, and has an object activated when a peer needs it.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Protocols;
 
-namespace Hhs.Actors.Passivation;
+namespace Hhs.Actors;
 
 /// <summary>Messages to and from the <see cref="PassivationActor"/>.</summary>
 internal static class PassivationProtocol

@@ -1,6 +1,6 @@
 using Hhs.Actors.Mesh;
 
-namespace Hhs.Actors.Passivation;
+namespace Hhs.Actors;
 
 /// <summary>The objects whose summaries the passivation actor needs from the store, with the peers that have joined them meanwhile.</summary>
 /// <remarks>One read runs at a time. The objects that are added during a read form the next batch.</remarks>

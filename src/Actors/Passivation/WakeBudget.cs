@@ -1,6 +1,6 @@
 using Hhs.Protocols;
 
-namespace Hhs.Actors.Passivation;
+namespace Hhs.Actors;
 
 /// <summary>The reason why a peer causes a passivated object to be activated.</summary>
 internal enum WakeCause

@@ -1,18 +1,17 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Hhs.Actors.Attachments;
-using Hhs.Actors.Configuration;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Relay;
-using Hhs.Actors.Singletons;
 using Hhs.Actors.Tracker;
 using Hhs.Actors.Transport;
 using Hhs.Groups;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tracker;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Settings;
 

@@ -1,7 +1,8 @@
 using Akka.Actor.Setup;
 using Akka.Configuration;
+using Hhs.Actors.Settings;
 
-namespace Hhs.Actors.Settings;
+namespace Hhs.Actors;
 
 /// <summary>A marker that <c>WithHhs</c> adds to the app's actor system. The host's node then runs in that system instead of creating its own.</summary>
 internal sealed class HostsNodeSetup : Setup

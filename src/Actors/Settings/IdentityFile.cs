@@ -2,10 +2,12 @@ using System.Buffers;
 using System.Runtime.Versioning;
 using System.Text;
 using System.Text.Json;
-using Hhs.Actors.Journal;
+using Hhs.Actors.Settings;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 using Argon2Parameters = NSec.Cryptography.Argon2Parameters;
 
-namespace Hhs.Actors.Settings;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Reads and writes a node's identity file. The file is JSON with the signature algorithm, the public key and the secret key, and only its owner may read it.

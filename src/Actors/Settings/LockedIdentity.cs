@@ -4,9 +4,11 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using ADRaffy.ENSNormalize;
+using Hhs.Actors.Settings;
+using Hhs.Replicas;
 using NSec.Cryptography;
 
-namespace Hhs.Actors.Settings;
+namespace Hhs.Actors;
 
 /// <summary>An identity file with a passphrase. The secret key is encrypted with a key that Argon2id derives from the passphrase.</summary>
 /// <param name="Suite">Always <see cref="SuiteName"/>.</param>

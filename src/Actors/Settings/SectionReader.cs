@@ -1,16 +1,15 @@
 using System.Net;
 using Akka.Configuration;
 using Hhs.Actors.Attachments;
-using Hhs.Actors.Configuration;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Tracker;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tracker;
 
-namespace Hhs.Actors.Settings;
+namespace Hhs.Actors;
 
 /// <summary>Reads the sections of a node's configuration.</summary>
 internal sealed class SectionReader(Config config) : ConfigReader(config)

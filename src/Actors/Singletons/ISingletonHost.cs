@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Microsoft.Extensions.Configuration;
 
-namespace Hhs.Actors.Singletons;
+namespace Hhs.Actors;
 
 /// <summary>A node's view of its cluster. It also starts singleton actors, which run on only one node of the cluster.</summary>
 internal interface ISingletonHost

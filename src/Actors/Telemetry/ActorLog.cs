@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Telemetry;
+namespace Hhs.Actors;
 
 /// <summary>One log of a group. It has no actor of its own, because the group's actor changes several logs in one commit.</summary>
 /// <param name="Name">The name that the group has given to the log.</param>

@@ -1,6 +1,7 @@
 using Akka.Actor;
+using Hhs.Actors.Telemetry;
 
-namespace Hhs.Actors.Telemetry;
+namespace Hhs.Actors;
 
 /// <summary>Reads the current tree of actors without sending any of them a message.</summary>
 internal static class ActorTree

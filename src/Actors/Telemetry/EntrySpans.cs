@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using Hhs.Actors.Telemetry;
 
-namespace Hhs.Actors.Telemetry;
+namespace Hhs.Actors;
 
 /// <summary>Records tracing spans for the steps of an entry on this node, in the entry's own trace (<see cref="HhsActivitySource.TraceOf"/>).</summary>
 /// <remarks>

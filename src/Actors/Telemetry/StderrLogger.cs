@@ -2,7 +2,7 @@ using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
 
-namespace Hhs.Actors.Telemetry;
+namespace Hhs.Actors;
 
 /// <summary>Writes the actors' log to standard error, so that standard output is left to the program.</summary>
 internal sealed class StderrLogger : HandlerActor

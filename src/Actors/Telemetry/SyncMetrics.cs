@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
+using Hhs.Actors.Telemetry;
 
-namespace Hhs.Actors.Telemetry;
+namespace Hhs.Actors;
 
 /// <summary>Metrics of peer sessions and of syncing.</summary>
 internal static class SyncMetrics

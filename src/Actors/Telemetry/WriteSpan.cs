@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Telemetry;
 
-namespace Hhs.Actors.Telemetry;
+namespace Hhs.Actors;
 
 /// <summary>Records the tracing span of a write in the caller's trace, from the call to the acknowledgement.</summary>
 /// <remarks>The log entry that the write creates has a separate trace, which follows it across nodes. This span and that trace link to each other.</remarks>

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
+using Hhs.Sqlite;
 
-namespace Hhs.Actors.Telemetry;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Records an initial 0 for the metrics. Otherwise a counter would first appear with the value 1, and Prometheus would not see its first

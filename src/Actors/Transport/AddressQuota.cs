@@ -1,7 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
+using Hhs.Actors.Transport;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>Per-address connection limit, which prevents one remote address from using all of a listener's capacity.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Net.WebSockets;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>WebSocket reader that detects when the remote has stopped responding without closing the connection.</summary>
 /// <remarks>

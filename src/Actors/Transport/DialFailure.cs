@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>Human-readable explanations of connection failures, because the system's own messages often do not name the cause.</summary>
 internal static class DialFailure

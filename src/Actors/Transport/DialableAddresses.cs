@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
-using Hhs.Protocols.Invitation;
-using Hhs.Protocols.PeerExchange;
+using Hhs.Actors.Transport;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Computes the addresses that other nodes can dial. A listener may bind <c>0.0.0.0</c> or <c>[::]</c>, but these wildcard addresses cannot be dialled.

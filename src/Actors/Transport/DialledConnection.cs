@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Transport;
+using Hhs.Actors.Transport;
+
+namespace Hhs.Actors;
 
 /// <summary>Wrapper that delivers a dialled connection to an actor, and closes the connection if the actor stops without taking it.</summary>
 /// <remarks>

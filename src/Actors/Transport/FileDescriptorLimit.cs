@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Transport;
+using Hhs.Actors.Transport;
+
+namespace Hhs.Actors;
 
 /// <summary>The process's limit of open file descriptors, which counts both files and sockets.</summary>
 /// <remarks>

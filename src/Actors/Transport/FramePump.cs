@@ -1,9 +1,9 @@
 using System.Net;
 using System.Threading.Channels;
 using Akka.Actor;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Transport;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>Base class of frame connections. Runs a read loop with a receive window, and a write loop with a bounded send queue.</summary>
 /// <remarks>

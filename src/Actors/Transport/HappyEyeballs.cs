@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.ExceptionServices;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>Happy Eyeballs: tries the addresses of a host name concurrently, and uses the first connection that succeeds.</summary>
 /// <remarks>

@@ -1,7 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
+using Hhs.Actors.Transport;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>Resolves the IP address that a listener binds, and explains bind errors.</summary>
 internal static class ListenAddress

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Transport;
+using Hhs.Actors.Transport;
+
+namespace Hhs.Actors;
 
 /// <summary>Holds the network listeners of one actor, so that all are closed when the actor stops, including listeners that are still starting.</summary>
 /// <remarks>

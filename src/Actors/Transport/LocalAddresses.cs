@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using Hhs.Protocols.PeerExchange;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>Queries the IP addresses of this machine.</summary>
 internal static class LocalAddresses

@@ -1,7 +1,7 @@
 using System.Net.NetworkInformation;
 using Akka.Actor;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Network change monitor. Notifies an actor when an IP address, interface or gateway of this machine appears or disappears, until it is disposed.

@@ -1,6 +1,7 @@
+using Hhs.Actors.Transport;
 using Microsoft.AspNetCore.Connections;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>Queue of connections that have not been upgraded to a WebSocket yet. When the queue is full, the oldest connection is aborted.</summary>
 /// <remarks>

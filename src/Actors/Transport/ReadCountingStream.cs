@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>Stream that lies underneath a WebSocket and counts the calls to read from it.</summary>
 /// <remarks>

@@ -1,6 +1,8 @@
 using Akka.Configuration;
+using Hhs.Actors.Transport;
+using Hhs.Sqlite;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>Cache of certificate files, which reloads them when they are renewed while the node runs.</summary>
 /// <remarks>

@@ -1,10 +1,9 @@
 using System.Diagnostics;
 using Akka.Actor;
-using Hhs.Actors.Telemetry;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Session;
+using Hhs.Actors.Transport;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Base actor for either end of a connection to a tracker (a server for finding peers) or a blind relay (a server that forwards

@@ -2,8 +2,9 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Hhs.Actors.Transport;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>TLS certificate of a listener, loaded from PEM files. After a renewal, the next connection uses the new certificate.</summary>
 internal sealed class ServerCertificate

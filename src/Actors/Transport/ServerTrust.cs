@@ -2,8 +2,9 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Hhs.Actors.Transport;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>Validates the server's certificate for one outbound connection, against the system's certificate authorities and an optional CA file.</summary>
 internal sealed class ServerTrust

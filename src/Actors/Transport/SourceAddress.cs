@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>The origin of a connection, as two keys for applying quotas: the remote host and its network.</summary>
 /// <remarks>

@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Net.Sockets;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Transport;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>Frame connection over TCP. Each frame is prefixed with its length as four big-endian bytes.</summary>
 /// <param name="socket">The connected socket.</param>

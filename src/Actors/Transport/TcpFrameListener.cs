@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Transport;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>TCP listener. Accepts connections up to the limits, and closes them when it is disposed.</summary>
 internal sealed class TcpFrameListener : ITransportListener

@@ -1,8 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
+using Hhs.Actors.Transport;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>Plain TCP transport, for addresses of the form <c>tcp://host:port</c>. Each frame is prefixed with its length as four big-endian bytes.</summary>
 /// <remarks>

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Overrides = Microsoft.AspNetCore.HttpOverrides;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>The reverse proxies whose <c>X-Forwarded-For</c> header is trusted: the configured proxies, and proxies on this machine.</summary>
 internal sealed class TrustedProxies

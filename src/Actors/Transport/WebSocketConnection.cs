@@ -1,7 +1,7 @@
 using System.Net.WebSockets;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Transport;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>Frame connection over a WebSocket, with one frame in each WebSocket message.</summary>
 /// <remarks>

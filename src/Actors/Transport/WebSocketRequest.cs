@@ -3,7 +3,7 @@ using System.Net.WebSockets;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Hhs.Actors.Transport;
+namespace Hhs.Actors;
 
 /// <summary>An inbound WebSocket upgrade request that has not been accepted or refused yet.</summary>
 internal sealed class WebSocketRequest(HttpContext context, Action accepted)

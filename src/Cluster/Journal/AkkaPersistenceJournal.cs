@@ -2,13 +2,13 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.ExceptionServices;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Journal.Postgres;
-using Hhs.Actors.Settings;
-using Hhs.Actors.Telemetry;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 using Microsoft.Data.Sqlite;
 
-namespace Hhs.Cluster.Journal;
+namespace Hhs.Cluster;
 
 /// <summary>Store on top of an Akka.Persistence.Sql journal (PostgreSQL or SQLite), for apps that already run such a journal.</summary>
 /// <remarks>

@@ -1,7 +1,8 @@
 using Akka.Configuration;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 
-namespace Hhs.Cluster.Journal;
+namespace Hhs.Cluster;
 
 /// <summary>Factory of <see cref="AkkaPersistenceJournal"/>. It is loaded by its type name when the settings select this store.</summary>
 internal sealed class AkkaPersistencePlugin : JournalPlugin

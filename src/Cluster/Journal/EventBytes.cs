@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Hhs.Cluster.Journal;
+namespace Hhs.Cluster;
 
 /// <summary>Writer of an event's fields. Integers are big-endian, and byte arrays and strings have a four-byte length prefix.</summary>
 internal sealed class EventWriter

@@ -1,6 +1,6 @@
-using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Cluster.Journal;
+namespace Hhs.Cluster;
 
 /// <summary>
 /// Summary of an object's stored state. Every event in the object's index stream begins with the current summary, so the last event alone gives the state.

@@ -1,6 +1,6 @@
-using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Cluster.Journal;
+namespace Hhs.Cluster;
 
 /// <summary>All records of an object's index stream, before their checksums are verified.</summary>
 internal sealed class IndexLog(ContentHash objectId, long payloads)

@@ -2,10 +2,10 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Persistence.Sql;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Journal.Postgres;
 
-namespace Hhs.Cluster.Journal;
+namespace Hhs.Cluster;
 
 /// <summary>A separate actor system that hosts the Akka.Persistence plugin for one store.</summary>
 /// <remarks>
@@ -94,7 +94,7 @@ internal sealed class JournalSystem : IDisposable
           log-dead-letters = off
           log-dead-letters-during-shutdown = off
           extensions = []
-          scheduler.implementation = "Hhs.Actors.Node.TimerScheduler, Hhs.Actors"
+          scheduler.implementation = "Hhs.Actors.TimerScheduler, Hhs.Actors"
           coordinated-shutdown.run-by-clr-shutdown-hook = off
           actor {
             provider = local
@@ -102,9 +102,9 @@ internal sealed class JournalSystem : IDisposable
               type = ForkJoinDispatcher
               dedicated-thread-pool.thread-count = 4
             }
-            serializers.hhs-stored-event = "Hhs.Cluster.Journal.StoredEventSerializer, Hhs.Cluster"
+            serializers.hhs-stored-event = "Hhs.Cluster.StoredEventSerializer, Hhs.Cluster"
             serialization-bindings {
-              "Hhs.Cluster.Journal.StoredEvent, Hhs.Cluster" = hhs-stored-event
+              "Hhs.Cluster.StoredEvent, Hhs.Cluster" = hhs-stored-event
             }
           }
           persistence {

@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Cluster.Journal;
+namespace Hhs.Cluster;
 
 /// <summary>The entries that one commit adds to one object. The object's cached state is updated only after the entries are stored.</summary>
 internal sealed class ObjectCommit

@@ -1,6 +1,6 @@
-using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Cluster.Journal;
+namespace Hhs.Cluster;
 
 /// <summary>Codec for the events that hold the payloads (contents) of an object's log entries.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Hhs.Actors.Journal;
 
-namespace Hhs.Cluster.Journal;
+namespace Hhs.Cluster;
 
 /// <summary>The store's list of damaged records that have been set aside (the quarantine). Each record is one row of the <see cref="SharedTable"/>.</summary>
 /// <remarks>This class reads the rows and builds changes to them. The caller commits the changes.</remarks>

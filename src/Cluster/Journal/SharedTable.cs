@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Cluster.Journal;
+namespace Hhs.Cluster;
 
 /// <summary>
 /// Key-value table for everything in the store except the objects' logs: the settings, the list of objects and the list of damaged records.

@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Cluster.Journal;
+namespace Hhs.Cluster;
 
 /// <summary>The random name by which the nodes of a cluster check that they share one store.</summary>
 internal static class StoreName

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Serialization;
 
-namespace Hhs.Cluster.Journal;
+namespace Hhs.Cluster;
 
 /// <summary>A stored Akka.Persistence event: its bytes, and a manifest that names its kind and version.</summary>
 /// <remarks><see cref="IndexEvents"/>, <see cref="PayloadEvents"/> and <see cref="SharedTable"/> define the formats.</remarks>

@@ -3,13 +3,14 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Persistence;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Journal.Postgres;
 using Hhs.Protocols;
+using Hhs.Sqlite;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 
-namespace Hhs.Cluster.Journal;
+namespace Hhs.Cluster;
 
 /// <summary>An event that was read from a stream, with its sequence number.</summary>
 internal readonly record struct SequencedEvent(long Sequence, string Manifest, byte[] Bytes);

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Hhs.Cluster.Journal;
+namespace Hhs.Cluster;
 
 /// <summary>Describes one attempt to write a commit to the database.</summary>
 /// <param name="Additions">

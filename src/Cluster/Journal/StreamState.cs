@@ -1,4 +1,4 @@
-namespace Hhs.Cluster.Journal;
+namespace Hhs.Cluster;
 
 /// <summary>
 /// Cached state of one object, as of some event in its index stream. It holds the object's summary (<c>Head</c>), and records where each entry is stored.

@@ -1,4 +1,4 @@
-namespace Hhs.Cluster.Journal;
+namespace Hhs.Cluster;
 
 /// <summary>Settings that all nodes of the store share, stored as rows of the <see cref="SharedTable"/>.</summary>
 internal sealed class TableSettings(SharedTable table, StreamCommitter committer)

@@ -1,6 +1,6 @@
 using Akka.Cluster;
 
-namespace Hhs.Cluster.Leasing;
+namespace Hhs.Cluster;
 
 /// <summary>The cluster as one node sees it. Nodes are named by <see cref="LeaseRecord.IdOf"/>.</summary>
 /// <param name="Status">The node's own status, which is <see cref="MemberStatus.Removed"/> before it has joined.</param>

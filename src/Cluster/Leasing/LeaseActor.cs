@@ -3,10 +3,8 @@ using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Journal.Postgres;
-using Hhs.Actors.Telemetry;
 
-namespace Hhs.Cluster.Leasing;
+namespace Hhs.Cluster;
 
 /// <summary>Polls the cluster's lease, and follows <see cref="LeaseTracker"/>: it forms a cluster, renews the lease, or ends the node.</summary>
 /// <remarks>

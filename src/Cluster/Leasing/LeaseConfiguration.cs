@@ -3,7 +3,7 @@ using Akka.Cluster.SBR;
 using Akka.Configuration;
 using Akka.Coordination;
 
-namespace Hhs.Cluster.Leasing;
+namespace Hhs.Cluster;
 
 /// <summary>Adds the lease to a node's configuration, and reads back which of those settings the app has kept.</summary>
 /// <remarks>An app can put its own settings over the result of <see cref="ClusterNode.Configure"/>, so only the running system shows them all.</remarks>

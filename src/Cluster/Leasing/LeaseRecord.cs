@@ -3,7 +3,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Cluster;
 
-namespace Hhs.Cluster.Leasing;
+namespace Hhs.Cluster;
 
 /// <summary>The stored lease: <c>ADDRESS#UID COUNTER</c>, or an empty text if it is free. Each renewal raises the counter.</summary>
 /// <remarks>It contains no time, so no clock can make it expire early. Any other text counts as the lease of a dead node.</remarks>

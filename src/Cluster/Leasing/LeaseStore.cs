@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Cluster.Leasing;
+namespace Hhs.Cluster;
 
 /// <summary>Reads and replaces the lease, which is a setting of the store. During an outage, calls wait like those of the store.</summary>
 /// <remarks>The lease belongs to no connection, so it survives a restart of the database or of a pooler.</remarks>

@@ -1,6 +1,6 @@
 using Akka.Cluster;
 
-namespace Hhs.Cluster.Leasing;
+namespace Hhs.Cluster;
 
 /// <summary>One node's decisions about the lease, which names one member of the only cluster that may run on the store.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using Akka;
 using Akka.Actor;
 using Akka.Cluster;
 
-namespace Hhs.Cluster.Leasing;
+namespace Hhs.Cluster;
 
 /// <summary>The actor system's extension that connects the <see cref="LeaseActor"/> with the split-brain resolver, the health check and the shutdown.</summary>
 /// <remarks>It outlives the actor, because a node that is a child actor can stop and start again in one system. Any thread may call it.</remarks>

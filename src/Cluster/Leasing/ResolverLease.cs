@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Coordination;
 
-namespace Hhs.Cluster.Leasing;
+namespace Hhs.Cluster;
 
 /// <summary>Tells Akka's strategy <c>lease-majority</c> whether this side of a network partition goes on. Akka creates it by its name.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Hhs.Cluster.Leasing;
+namespace Hhs.Cluster;
 
 /// <summary>The question of Akka's split-brain resolver whether this half of the cluster goes on. The answer waits for the database.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Hhs.Cluster.Members;
+namespace Hhs.Cluster;
 
 /// <summary>Properties that all nodes of a cluster must share. They are exchanged as one line of text that every version can read.</summary>
 /// <param name="KeyId">The key id of the node's identity.</param>

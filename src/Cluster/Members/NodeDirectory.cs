@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Hhs.Actors;
 
-namespace Hhs.Cluster.Members;
+namespace Hhs.Cluster;
 
 /// <summary>Knows which members of the Akka cluster run a node of this Hhs cluster, and at which actor path.</summary>
 /// <remarks>

@@ -1,13 +1,10 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Telemetry;
-using Hhs.Cluster.Journal;
-using Hhs.Cluster.Placement;
-using Hhs.Cluster.Remoting;
 
-namespace Hhs.Cluster.Members;
+namespace Hhs.Cluster;
 
 /// <summary>Finds the nodes among the members of the Akka cluster for the <see cref="NodeDirectory"/>, and checks that they are compatible.</summary>
 /// <remarks>

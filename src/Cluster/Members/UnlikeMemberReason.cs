@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Hhs.Cluster.Placement;
+namespace Hhs.Cluster;
 
 /// <summary>Shutdown reason of a node that is incompatible with an older member of the cluster.</summary>
 internal sealed class UnlikeMemberReason(string text) : CoordinatedShutdown.Reason

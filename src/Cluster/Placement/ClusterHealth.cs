@@ -2,10 +2,8 @@ using System.Diagnostics;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
-using Hhs.Cluster.Leasing;
-using Hhs.Cluster.Members;
 
-namespace Hhs.Cluster.Placement;
+namespace Hhs.Cluster;
 
 /// <summary>Finds out whether a node can reach its cluster's objects. Any thread may call it.</summary>
 /// <remarks>Membership is not enough: Akka's shard coordinator must answer too, because it decides which node loads an object.</remarks>

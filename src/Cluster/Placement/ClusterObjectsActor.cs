@@ -1,17 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Telemetry;
-using Hhs.Cluster.Leasing;
-using Hhs.Cluster.Members;
-using Hhs.Cluster.Remoting;
-using Hhs.Cluster.Sessions;
-using Hhs.Cluster.Telemetry;
-using Hhs.Cluster.Wire;
 
-namespace Hhs.Cluster.Placement;
+namespace Hhs.Cluster;
 
 /// <summary>
 /// Manages the objects on a cluster node, in place of <see cref="ObjectsActor"/>. It forwards each request to the node that runs the object.

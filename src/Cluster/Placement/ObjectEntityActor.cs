@@ -1,13 +1,10 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using Hhs.Actors;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Telemetry;
-using Hhs.Cluster.Sessions;
-using Hhs.Cluster.Telemetry;
-using Hhs.Cluster.Wire;
 
-namespace Hhs.Cluster.Placement;
+namespace Hhs.Cluster;
 
 /// <summary>The Akka Cluster Sharding entity of one object. While this actor lives, this node owns the object.</summary>
 /// <remarks>

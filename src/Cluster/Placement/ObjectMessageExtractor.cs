@@ -1,7 +1,6 @@
 using Akka.Cluster.Sharding;
-using Hhs.Cluster.Wire;
 
-namespace Hhs.Cluster.Placement;
+namespace Hhs.Cluster;
 
 /// <summary>Message extractor of the shard region. An entity's name is the object's id, encoded for use in actor paths.</summary>
 /// <param name="shards">The number of shards.</param>

@@ -5,9 +5,8 @@ using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Event;
 using Hhs.Actors;
-using Hhs.Cluster.Members;
 
-namespace Hhs.Cluster.Placement;
+namespace Hhs.Cluster;
 
 /// <summary>Starts and stops the objects' shard region. An actor system has one instance, which outlives its nodes.</summary>
 /// <remarks>

@@ -1,9 +1,8 @@
 using Akka.Configuration;
 using Akka.Persistence.Sql;
 using Hhs.Actors.Journal;
-using Hhs.Cluster.Journal;
 
-namespace Hhs.Cluster.Placement;
+namespace Hhs.Cluster;
 
 /// <summary>
 /// Configures where Akka stores its list of running objects if <c>hhs.cluster.sharding.remember-entities</c> is on.

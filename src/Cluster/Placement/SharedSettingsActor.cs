@@ -1,10 +1,7 @@
 using Akka.Actor;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Telemetry;
-using Hhs.Cluster.Members;
-using Hhs.Cluster.Wire;
+using Hhs.Actors;
 
-namespace Hhs.Cluster.Placement;
+namespace Hhs.Cluster;
 
 /// <summary>Propagates changes of the block list and of the objects' allow lists to all nodes.</summary>
 /// <remarks>The store holds the lists. A broadcast makes each node reload the changed one. Each node also polls, because a broadcast can be lost.</remarks>

@@ -1,11 +1,10 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Hhs.Actors.Configuration;
+using Hhs.Actors;
 using Hhs.Actors.Settings;
-using Hhs.Cluster.Leasing;
 using Microsoft.Extensions.Configuration;
 
-namespace Hhs.Cluster.Remoting;
+namespace Hhs.Cluster;
 
 /// <summary>Builds the actor system configuration of a cluster node. It refuses settings that would later fail without a clear error.</summary>
 internal static class ClusterConfiguration

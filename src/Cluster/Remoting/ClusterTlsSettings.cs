@@ -1,7 +1,7 @@
 using Akka.Configuration;
-using Hhs.Actors.Configuration;
+using Hhs.Actors;
 
-namespace Hhs.Cluster.Remoting;
+namespace Hhs.Cluster;
 
 /// <summary>Settings of TLS between the nodes. HOCON: <c>hhs.cluster.tls</c>; cluster.conf explains each key.</summary>
 /// <param name="Certificate">The PEM file with the node's certificate, followed by any intermediate certificates.</param>

@@ -2,7 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Hhs.Cluster.Remoting;
+namespace Hhs.Cluster;
 
 /// <summary>The default TLS certificate of a node. Its key is derived from the secret identity that all nodes share.</summary>
 /// <remarks>

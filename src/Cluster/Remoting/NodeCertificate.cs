@@ -3,9 +3,9 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
-using Hhs.Actors.Transport;
+using Hhs.Actors;
 
-namespace Hhs.Cluster.Remoting;
+namespace Hhs.Cluster;
 
 /// <summary>A node's TLS certificate and trusted authorities, loaded from PEM files. Renewed files take effect with the next connection.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Cluster.Remoting;
+namespace Hhs.Cluster;
 
 /// <summary>Rate-limited log of refused connections. Each distinct line is written at most once a minute, with the count of suppressed lines.</summary>
 /// <param name="log">Writes a line to the log.</param>

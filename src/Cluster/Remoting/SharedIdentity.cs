@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Hhs.Cluster.Remoting;
+namespace Hhs.Cluster;
 
 /// <summary>Passes the node's identity to the <see cref="TlsTransport"/>, which Akka starts before the node.</summary>
 internal sealed class SharedIdentity : IExtension

@@ -2,12 +2,9 @@ using System.Net;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
-using Hhs.Actors.Configuration;
-using Hhs.Actors.Settings;
-using Hhs.Cluster.Leasing;
-using Hhs.Cluster.Wire;
+using Hhs.Actors;
 
-namespace Hhs.Cluster.Remoting;
+namespace Hhs.Cluster;
 
 /// <summary>Checks that a running actor system suits a cluster node. Only that system shows the result of all of an app's settings.</summary>
 internal static class SystemCheck

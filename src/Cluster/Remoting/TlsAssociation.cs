@@ -7,7 +7,7 @@ using Akka.Actor;
 using Akka.Remote.Transport;
 using Google.Protobuf;
 
-namespace Hhs.Cluster.Remoting;
+namespace Hhs.Cluster;
 
 /// <summary>An authenticated TLS connection to another node, which sends and receives Akka's frames.</summary>
 /// <remarks>

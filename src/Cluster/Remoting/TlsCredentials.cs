@@ -2,7 +2,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Hhs.Cluster.Remoting;
+namespace Hhs.Cluster;
 
 /// <summary>The certificate that a node shows in mutual TLS, and its rule for the certificates of other nodes.</summary>
 internal abstract class TlsCredentials

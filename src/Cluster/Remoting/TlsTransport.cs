@@ -8,7 +8,7 @@ using Akka.Event;
 using Akka.Remote;
 using Akka.Remote.Transport;
 
-namespace Hhs.Cluster.Remoting;
+namespace Hhs.Cluster;
 
 /// <summary>TLS transport between nodes, which replaces Akka's DotNetty transport.</summary>
 /// <remarks>

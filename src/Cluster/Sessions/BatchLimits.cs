@@ -1,4 +1,4 @@
-namespace Hhs.Cluster.Sessions;
+namespace Hhs.Cluster;
 
 /// <summary>The size of a batch between nodes.</summary>
 internal static class BatchLimits

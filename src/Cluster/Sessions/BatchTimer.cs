@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Hhs.Cluster.Sessions;
+namespace Hhs.Cluster;
 
 /// <summary>Tells an actor when its batch is due, which is after the shortest delay that an item allows. Only that actor may call this class.</summary>
 /// <remarks>A batch without a delay is due after the messages that are in the mailbox already, so a busy actor sends fewer batches.</remarks>

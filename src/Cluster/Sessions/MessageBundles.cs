@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
-using Hhs.Cluster.Wire;
 
-namespace Hhs.Cluster.Sessions;
+namespace Hhs.Cluster;
 
 /// <summary>
 /// Groups identical messages for several peer sessions on another cluster node into bundles, so that each message crosses the network only once.

@@ -1,9 +1,8 @@
 using Akka.Actor;
 using Hhs.Actors.Mesh;
-using Hhs.Cluster.Wire;
 using Hhs.Protocols;
 
-namespace Hhs.Cluster.Sessions;
+namespace Hhs.Cluster;
 
 /// <summary>Numbers an object's messages to one session of another node, and counts their bytes for flow control.</summary>
 /// <remarks>

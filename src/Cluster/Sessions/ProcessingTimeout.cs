@@ -1,4 +1,4 @@
-namespace Hhs.Cluster.Sessions;
+namespace Hhs.Cluster;
 
 /// <summary>
 /// Tracks, for each object on another cluster node, how long a peer's message may stay unprocessed.

@@ -1,6 +1,6 @@
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
-namespace Hhs.Cluster.Sessions;
+namespace Hhs.Cluster;
 
 /// <summary>Recognizes a logged-in device's confirmation of a recent push, which is an announcement of the pushed heads.</summary>
 /// <remarks>That message asks for nothing and names no new entry, so it can wait for those of the other devices.</remarks>

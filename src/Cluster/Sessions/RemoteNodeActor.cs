@@ -1,10 +1,9 @@
 using Akka.Actor;
+using Hhs.Actors;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Telemetry;
-using Hhs.Cluster.Wire;
 using Hhs.Protocols;
 
-namespace Hhs.Cluster.Sessions;
+namespace Hhs.Cluster;
 
 /// <summary>
 /// Sends messages from this node's objects to the peer sessions on one other cluster node.

@@ -1,12 +1,10 @@
 using System.Diagnostics;
 using Akka.Actor;
+using Hhs.Actors;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Telemetry;
-using Hhs.Cluster.Wire;
 using Hhs.Protocols;
-using Hhs.Protocols.Wire;
 
-namespace Hhs.Cluster.Sessions;
+namespace Hhs.Cluster;
 
 /// <summary>
 /// Handles the sync messages for all objects that run on other cluster nodes.

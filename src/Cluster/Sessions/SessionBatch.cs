@@ -1,8 +1,7 @@
 using Akka.Actor;
-using Hhs.Cluster.Wire;
 using Hhs.Protocols;
 
-namespace Hhs.Cluster.Sessions;
+namespace Hhs.Cluster;
 
 /// <summary>The unsent messages from this node's peer sessions to the objects on one other node.</summary>
 /// <remarks>A peer's messages precede the end of their subscription, and that precedes the end of the session. So three lists keep a session's order.</remarks>

@@ -1,8 +1,7 @@
 using Akka.Actor;
-using Hhs.Cluster.Wire;
 using Hhs.Protocols;
 
-namespace Hhs.Cluster.Sessions;
+namespace Hhs.Cluster;
 
 /// <summary>Sends the messages of this node's peer sessions to the other nodes, in one <see cref="SessionBatch"/> at a time for each node.</summary>
 /// <remarks>

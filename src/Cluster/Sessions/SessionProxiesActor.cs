@@ -1,11 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors;
-using Hhs.Actors.Telemetry;
-using Hhs.Cluster.Wire;
 using Hhs.Protocols;
 
-namespace Hhs.Cluster.Sessions;
+namespace Hhs.Cluster;
 
 /// <summary>
 /// Manages the <see cref="SessionProxyActor"/>s on this node, which represent peer sessions of other cluster nodes.

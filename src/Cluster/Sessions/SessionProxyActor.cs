@@ -1,10 +1,9 @@
 using Akka.Actor;
+using Hhs.Actors;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Telemetry;
-using Hhs.Cluster.Wire;
 using Hhs.Protocols;
 
-namespace Hhs.Cluster.Sessions;
+namespace Hhs.Cluster;
 
 /// <summary>
 /// Represents a peer session of another cluster node to the objects on this node. The objects' responses go back through <see cref="RemoteNodeActor"/>.

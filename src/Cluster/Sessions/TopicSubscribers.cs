@@ -1,4 +1,4 @@
-namespace Hhs.Cluster.Sessions;
+namespace Hhs.Cluster;
 
 /// <summary>Subscribers of topics, indexed in both directions. The cost of removing a subscriber depends only on the number of its own topics.</summary>
 /// <typeparam name="T">The type of a subscriber.</typeparam>

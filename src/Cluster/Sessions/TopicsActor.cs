@@ -1,14 +1,12 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Telemetry;
-using Hhs.Cluster.Members;
-using Hhs.Cluster.Wire;
+using Hhs.Replicas;
 
-namespace Hhs.Cluster.Sessions;
+namespace Hhs.Cluster;
 
 /// <summary>Decides which actor on this cluster node receives the peers' sync messages for each object.</summary>
 /// <remarks>

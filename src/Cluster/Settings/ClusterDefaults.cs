@@ -1,7 +1,7 @@
 using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
-using Hhs.Actors.Configuration;
+using Hhs.Actors;
 
 namespace Hhs.Cluster;
 

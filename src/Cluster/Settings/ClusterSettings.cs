@@ -1,8 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
-using Hhs.Actors.Configuration;
-using Hhs.Actors.Settings;
+using Hhs.Actors;
 
 namespace Hhs.Cluster;
 

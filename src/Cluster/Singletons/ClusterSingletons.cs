@@ -3,13 +3,9 @@ using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using Akka.Pattern;
 using Hhs.Actors;
-using Hhs.Actors.Singletons;
-using Hhs.Cluster.Members;
-using Hhs.Cluster.Placement;
-using Hhs.Cluster.Remoting;
 using Microsoft.Extensions.Configuration;
 
-namespace Hhs.Cluster.Singletons;
+namespace Hhs.Cluster;
 
 /// <summary>Host for Akka cluster singletons. A singleton runs on the oldest member with the role, and moves when that member leaves or dies.</summary>
 /// <remarks>

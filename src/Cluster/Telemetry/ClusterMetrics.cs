@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Hhs.Actors.Telemetry;
 
-namespace Hhs.Cluster.Telemetry;
+namespace Hhs.Cluster;
 
 /// <summary>Metrics of a node in a cluster. docs/operations/metrics.md lists the instruments.</summary>
 internal static class ClusterMetrics

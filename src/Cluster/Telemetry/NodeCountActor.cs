@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Cluster;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors;
 
-namespace Hhs.Cluster.Telemetry;
+namespace Hhs.Cluster;
 
 /// <summary>Tracks how many of the cluster's nodes are up or unreachable, and reports the counts to <see cref="ClusterMetrics"/>.</summary>
 internal sealed class NodeCountActor : ReceiveActor

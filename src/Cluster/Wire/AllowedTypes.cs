@@ -1,7 +1,7 @@
 using System.Reflection.Metadata;
 using Hyperion;
 
-namespace Hhs.Cluster.Wire;
+namespace Hhs.Cluster;
 
 /// <summary>
 /// Allow list of the types in <see cref="FacadeSerializer"/> messages. It checks full names, including array elements and generic arguments.
@@ -22,28 +22,29 @@ internal sealed class AllowedTypes(IEnumerable<string> assemblies) : ITypeFilter
         string assembly = name.AssemblyName?.Name ?? "";
         if (_assemblies.Contains(assembly) || name.FullName.StartsWith(CollectionExpression, StringComparison.Ordinal)) return true;
         if (assembly.StartsWith("System.", StringComparison.Ordinal) || assembly == "mscorlib") return SystemTypes.Contains(name.FullName);
-        return OwnPrefixes.TryGetValue(assembly, out var namespaces) && !Denied.Contains(name.FullName)
-            && Array.Exists(namespaces, n => name.FullName.StartsWith(n, StringComparison.Ordinal));
+        if (!OwnPrefixes.TryGetValue(assembly, out var prefixes)) return false;
+        return prefixes.Any(prefix => name.FullName.StartsWith(prefix, StringComparison.Ordinal)) && IsData(Type.GetType($"{name.FullName}, {assembly}"));
     }
 
+    // A disposable type owns a file, a timer or a subscription.
+    private static bool IsData(Type? type) =>
+        type is not null && type != typeof(SecretKey) && !type.IsAssignableTo(typeof(IDisposable)) && !type.IsAssignableTo(typeof(IAsyncDisposable));
+
     // For each assembly of this library, the name prefixes of the types that messages may contain.
-    // The namespaces of types that open sockets or files are deliberately left out.
+    // Only the messages of Hhs.Actors and Hhs.Cluster are listed, because their other types open sockets.
     private static readonly Dictionary<string, string[]> OwnPrefixes = new(StringComparer.Ordinal)
     {
         ["Hhs.Actors"] = ["Hhs.Actors.Objects."],
-        ["Hhs.Cluster"] = ["Hhs.Cluster.Wire.FacadeSerializer+"],
+        ["Hhs.Cluster"] = ["Hhs.Cluster.FacadeSerializer+"],
         ["Hhs.Groups"] =
         [
             "Hhs.Groups.GroupEvents", "Hhs.Groups.GroupRoster", "Hhs.Groups.GroupSelf", "Hhs.Groups.GroupStatus", "Hhs.Groups.GroupTrouble",
             "Hhs.Groups.RefusedRequest",
         ],
         ["Hhs.Model"] = ["Hhs.Model."],
-        ["Hhs.Protocols"] = ["Hhs.Protocols.Login.BacklogBounds", "Hhs.Protocols.Sync."],
-        ["Hhs.Replicas"] =
-            ["Hhs.Actors.Collections.", "Hhs.Actors.Node.MemberAccess", "Hhs.Actors.Objects.", "Hhs.Actors.Spaces."],
+        ["Hhs.Protocols"] = ["Hhs.Protocols."],
+        ["Hhs.Replicas"] = ["Hhs.Actors.Collections.", "Hhs.Actors.Node.MemberAccess", "Hhs.Actors.Objects.", "Hhs.Actors.Spaces.", "Hhs.Replicas."],
     };
-
-    private static readonly HashSet<string> Denied = new(StringComparer.Ordinal) { "Hhs.Model.Identity.SecretKey" };
 
     private static readonly HashSet<string> SystemTypes = new(StringComparer.Ordinal)
     {

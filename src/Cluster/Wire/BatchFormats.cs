@@ -1,6 +1,6 @@
 using Hhs.Protocols;
 
-namespace Hhs.Cluster.Wire;
+namespace Hhs.Cluster;
 
 /// <summary>The binary formats of the batches between the sessions of one node and the objects of another.</summary>
 internal static class BatchFormats

@@ -4,7 +4,7 @@ using Hyperion;
 using Hyperion.SerializerFactories;
 using Hyperion.ValueSerializers;
 
-namespace Hhs.Cluster.Wire;
+namespace Hhs.Cluster;
 
 /// <summary>Writes a <see cref="BigInteger"/> as an array of bytes.</summary>
 /// <remarks>Its digits are native integers, which Hyperion leaves out without an error.</remarks>

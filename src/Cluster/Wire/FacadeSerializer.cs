@@ -5,7 +5,7 @@ using Hhs.Actors.Spaces;
 using Hyperion;
 using Hyperion.Internal;
 
-namespace Hhs.Cluster.Wire;
+namespace Hhs.Cluster;
 
 /// <summary>
 /// Akka serializer for the commands and queries that an app sends to an object on another cluster node, and for their results.

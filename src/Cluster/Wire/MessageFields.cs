@@ -1,4 +1,4 @@
-namespace Hhs.Cluster.Wire;
+namespace Hhs.Cluster;
 
 /// <summary>Extensions of <c>BinaryWriter</c> and <c>BinaryReader</c> for the hashes, lists and enums in messages between nodes.</summary>
 internal static class MessageFields

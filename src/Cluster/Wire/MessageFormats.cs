@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Hhs.Cluster.Wire;
+namespace Hhs.Cluster;
 
 /// <summary>Binary formats of messages between cluster nodes, looked up by the message's type or by its Akka manifest.</summary>
 /// <remarks>

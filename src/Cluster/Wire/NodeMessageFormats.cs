@@ -1,8 +1,8 @@
 using Hhs.Actors.Objects;
 using Hhs.Protocols;
-using static Hhs.Cluster.Wire.MessageFormat;
+using static Hhs.Cluster.MessageFormat;
 
-namespace Hhs.Cluster.Wire;
+namespace Hhs.Cluster;
 
 /// <summary>The binary formats of the messages that cluster nodes exchange about replicated objects and about connections to peers.</summary>
 internal static class NodeMessageFormats

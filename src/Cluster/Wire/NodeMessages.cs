@@ -1,6 +1,6 @@
 using Hhs.Protocols;
 
-namespace Hhs.Cluster.Wire;
+namespace Hhs.Cluster;
 
 /// <summary>
 /// Marker for the messages that cluster nodes exchange about objects and peer connections.

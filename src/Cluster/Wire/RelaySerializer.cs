@@ -1,8 +1,7 @@
 using Akka.Actor;
 using Akka.Serialization;
-using Hhs.Cluster.Telemetry;
 
-namespace Hhs.Cluster.Wire;
+namespace Hhs.Cluster;
 
 /// <summary>Akka serializer for messages about objects and sessions, in the formats of <see cref="NodeMessageFormats"/>.</summary>
 /// <remarks>

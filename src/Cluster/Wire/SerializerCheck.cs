@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
 
-namespace Hhs.Cluster.Wire;
+namespace Hhs.Cluster;
 
 /// <summary>Checks that the serializers of Hhs and of the app do not replace each other.</summary>
 /// <remarks>If two serializers have one id or name, Akka keeps the later one. The messages or stored events of the other would then be misread.</remarks>

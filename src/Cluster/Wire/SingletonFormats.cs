@@ -1,15 +1,11 @@
-using Hhs.Actors.Attachments;
+using Hhs.Actors;
 using Hhs.Actors.Discovery;
-using Hhs.Actors.Node;
-using Hhs.Actors.Mesh;
-using Hhs.Actors.Relay;
-using Hhs.Actors.Tracker;
-using Hhs.Protocols.Mux;
+using Hhs.Protocols;
 using Hhs.Protocols.Relay;
-using Hhs.Protocols.Session;
-using static Hhs.Cluster.Wire.MessageFormat;
+using Hhs.Replicas;
+using static Hhs.Cluster.MessageFormat;
 
-namespace Hhs.Cluster.Wire;
+namespace Hhs.Cluster;
 
 /// <summary>Formats of messages to and from cluster singletons.</summary>
 internal static class SingletonFormats

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Serialization;
 
-namespace Hhs.Cluster.Wire;
+namespace Hhs.Cluster;
 
 /// <summary>Akka serializer for messages to and from cluster singletons, in the formats of <see cref="SingletonFormats"/>.</summary>
 /// <remarks>Akka creates the instance.</remarks>

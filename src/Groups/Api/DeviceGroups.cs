@@ -1,15 +1,9 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
-using Hhs.Actors.Spaces;
-using Hhs.Model.Types.Groups;
-using Hhs.Model.Types.Ruled;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

@@ -1,9 +1,7 @@
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

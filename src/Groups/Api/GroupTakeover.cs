@@ -1,8 +1,6 @@
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Groups;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

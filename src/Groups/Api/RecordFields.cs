@@ -1,9 +1,8 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model.Types.Ruled;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

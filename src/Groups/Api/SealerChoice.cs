@@ -1,6 +1,6 @@
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

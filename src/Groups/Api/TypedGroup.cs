@@ -1,7 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Types.Ruled;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

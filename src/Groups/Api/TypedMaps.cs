@@ -1,10 +1,9 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Types.Ruled;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>The rules for a chapter's entries, with the few facts that they need about the earlier entries. They bound all junk.</summary>

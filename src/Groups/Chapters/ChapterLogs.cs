@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

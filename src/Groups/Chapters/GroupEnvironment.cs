@@ -1,6 +1,5 @@
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Sealed;
 using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

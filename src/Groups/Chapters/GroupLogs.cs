@@ -1,4 +1,4 @@
-using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

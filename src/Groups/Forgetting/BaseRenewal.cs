@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Lets a manager's device end the chapter and write a new base, so that newcomers read little, and nodes can drop the past.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Carries out an owner's call to forget: it waits for her earlier writes, ends the chapter, and writes a base with <c>now</c>.</summary>

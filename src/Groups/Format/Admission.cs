@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>A new reader in a request: her card, and an envelope that stays in the roster, so that her phrase opens it years later.</summary>

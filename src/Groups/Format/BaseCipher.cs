@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>A base in encrypted pieces. Every device with the same state and key computes the same bytes, and so can check a base.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Decides whether public keys for encryption are usable. One unusable key in the roster would make each chapter's key impossible.</summary>

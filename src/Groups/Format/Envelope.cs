@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Encrypts a secret for one reader with X-Wing, which also resists quantum computers.</summary>

@@ -1,6 +1,3 @@
-using Hhs.Model.Types.Groups;
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>The first entry of a group, which is also the only entry of its object. The hash of the object's entry is the group's id.</summary>

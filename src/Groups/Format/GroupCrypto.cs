@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>The right that a link gives, the number of its guests, and its end in seconds since 1970.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>A person's signed statement that certain box keys are hers: those of a device, or those of her recovery phrase.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>A request that takes something away. It names no seal and never gets stale, so a lost one can be sealed again.</summary>

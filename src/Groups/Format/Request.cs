@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>A request that adds to the roster. It counts only in the chapter of <c>At</c>, so that no sealer can save it for later.</summary>

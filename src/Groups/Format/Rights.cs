@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>The forms of a right: one byte in entries, and a word for the rules.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>A device's write as it is encrypted: its number, a nonce, and the JSON of its transaction.</summary>

@@ -1,9 +1,6 @@
 using System.Text;
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

@@ -1,7 +1,7 @@
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using static Hhs.Actors.Objects.GroupAttachmentMessages;
+using Hhs.Replicas;
+using static Hhs.Replicas.GroupAttachmentMessages;
 
 namespace Hhs.Groups;
 

@@ -1,5 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

@@ -1,4 +1,5 @@
 using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

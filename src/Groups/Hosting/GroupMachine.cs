@@ -1,7 +1,7 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Groups;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

@@ -1,4 +1,5 @@
 using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 
@@ -24,7 +25,7 @@ internal sealed class InapplicableRequests(GroupContext context) : IGroupRequest
             Ruling.No("a group's sealer seals each write by itself: wait until your write is final"),
         ObjectProtocol.Apply { Command: IMemberCommand } => Ruling.No("a group has no such change of members: invite, set a right, or remove a member"),
         ObjectProtocol.Ask { Query: ObjectCopy.Get or ObjectCopy.GetWithOldSpellings } =>
-            Ruling.No($"a group cannot be copied like this: {Actors.MessageHints.CopyGroup}"),
+            Ruling.No($"a group cannot be copied like this: {MessageHints.CopyGroup}"),
         _ => null,
     };
 }

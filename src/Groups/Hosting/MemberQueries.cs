@@ -1,5 +1,5 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

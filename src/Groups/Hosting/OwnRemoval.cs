@@ -1,5 +1,5 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

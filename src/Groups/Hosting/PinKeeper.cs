@@ -1,6 +1,5 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

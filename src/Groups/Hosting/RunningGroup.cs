@@ -1,7 +1,7 @@
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
 using Hhs.Model.Settling;
 using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

@@ -1,9 +1,6 @@
 using System.Buffers.Binary;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

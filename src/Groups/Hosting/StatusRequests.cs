@@ -1,7 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Groups;
-using Hhs.Model.Types.Ruled;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

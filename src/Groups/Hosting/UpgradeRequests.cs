@@ -1,8 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Text;
 using System.Text.Unicode;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Groups;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Ruled;
-
 namespace Hhs.Groups;
 
 /// <summary>One write to a group, as its device has decrypted it.</summary>

@@ -1,6 +1,3 @@
-using Hhs.Model.Packing;
-using Hhs.Model.Types.Ruled;
-
 namespace Hhs.Groups;
 
 /// <summary>Writes a few states of a group to its local snapshot, so that a start parses and sorts no item.</summary>

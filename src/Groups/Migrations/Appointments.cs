@@ -1,4 +1,3 @@
-using Hhs.Model.Settling;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Groups;

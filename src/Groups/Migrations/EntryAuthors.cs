@@ -1,6 +1,3 @@
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Tells which device and person wrote an entry of a space with rules, and with which right. It asks the private object around the space.</summary>

@@ -1,5 +1,4 @@
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups;
 

@@ -1,8 +1,6 @@
-using Hhs.Actors.Objects;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

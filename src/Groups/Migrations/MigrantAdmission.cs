@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Makes the roster of a new group equal to the members of its space, a batch of requests at a time.</summary>

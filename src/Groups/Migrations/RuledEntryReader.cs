@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Groups;

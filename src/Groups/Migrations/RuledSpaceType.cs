@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Ruled;
-
 namespace Hhs.Groups;
 
 /// <summary>The type of spaces with rules, <c>hhs-actors/space_v2</c>. It exists only as the contents of a stored private object.</summary>

@@ -1,8 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Groups;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

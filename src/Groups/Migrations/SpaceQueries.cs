@@ -1,7 +1,5 @@
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

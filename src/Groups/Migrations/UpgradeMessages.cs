@@ -1,6 +1,5 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

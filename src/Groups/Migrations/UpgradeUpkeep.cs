@@ -1,7 +1,5 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
-using Hhs.Actors.Node;
-using Hhs.Actors.Private;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

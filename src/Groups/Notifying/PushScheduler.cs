@@ -1,4 +1,4 @@
-using Hhs.Actors.Objects;
+using Hhs.Replicas;
 using static Hhs.Groups.GroupMessage;
 
 namespace Hhs.Groups;

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Gives a device the state from which it reads: its <see cref="Origin"/>, or else the newest base. Source: docs/protocol/groups.md#bases.</summary>

@@ -42,7 +42,7 @@ internal sealed class ChapterSeeds(GroupLogs logs, ReceivedSecrets secrets, Grou
     public IEnumerable<ContentHash> OpenedChapters => TrueSeeds().Select(each => each.Chapter).Distinct();
 
     /// <summary>Returns a new key entry for a chapter, or null while X25519 is still being computed.</summary>
-    public GroupEntry? TryCreateKey(Chapter chapter, Model.Types.Sealed.MemberSecret device)
+    public GroupEntry? TryCreateKey(Chapter chapter, MemberSecret device)
     {
         byte[] seed = GroupCrypto.Labelled("seed").Hash(chapter.Id).ToKey(GroupCrypto.RootOf(device));
         if (BoxesOf(chapter).TryCreate(seed) is not { } key) return null;

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Keeps an owner's device from losing the writes that their authors may have dropped. Other undone writes are sent again.</summary>

@@ -1,5 +1,4 @@
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Opens the envelopes and welcomes that are for this device: they give the group's secret, and the seeds from before its admission.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>A key that a device can doubt: as a reader or person, or only as an owner.</summary>

@@ -1,8 +1,6 @@
-using Hhs.Actors.Objects;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Sealed;
-using Hhs.Protocols;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

@@ -1,6 +1,3 @@
-using Hhs.Model.Packing;
-using Hhs.Model.Types.Ruled;
-
 namespace Hhs.Groups;
 
 /// <summary>The local cache of all that follows from the sealed logs, so that a start reads only the newer blocks. Any part may be thrown away.</summary>

@@ -1,6 +1,3 @@
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Turns a user's decisions about members into requests. Each returns a <see cref="Wish"/> at once.</summary>

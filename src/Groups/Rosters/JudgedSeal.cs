@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>The effect of one roster seal, without signatures, cards or envelopes.</summary>

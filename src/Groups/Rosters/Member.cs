@@ -1,6 +1,3 @@
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>A person who is or was a member. Only <see cref="Roster"/> changes it.</summary>

@@ -1,6 +1,3 @@
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>The members, readers and chapters that follow from one line of seals.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Valid seals that leave the node's line. They are held in memory until the node has decided whether to follow them.</summary>

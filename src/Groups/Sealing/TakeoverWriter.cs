@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Writes an owner's takeovers: a repair by itself after a fork, and one by phrase on her call.</summary>

@@ -1,7 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Spaces;
-using Hhs.Model.Settling;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups;
 

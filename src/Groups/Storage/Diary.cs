@@ -1,5 +1,5 @@
 using System.Globalization;
-using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Encrypts the records that never leave this device, such as its unsent writes and its seeds, with a key that follows from the node's key.</summary>

@@ -1,4 +1,3 @@
-using Hhs.Model.Types.Sealed;
 using static Hhs.Groups.GroupMessage;
 
 namespace Hhs.Groups;

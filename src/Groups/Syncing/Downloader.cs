@@ -1,4 +1,3 @@
-using Hhs.Model.Types.Sealed;
 using Hhs.Protocols;
 using static Hhs.Groups.GroupMessage;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Decides which peers get chapters, bases and unsealed entries. <see cref="RosterAccess"/> decides about the roster.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Decides what a relay still takes once a group has used up its quota: removals, and the few entries with which the group can free room.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Decides how much of the roster a peer gets. A peer that is out gets only the seals that tell it so.</summary>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

@@ -1,6 +1,5 @@
-using Hhs.Actors.Collections;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
+using Hhs.Replicas;
 
 namespace Hhs.Groups;
 

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Groups;
 

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Groups;

@@ -1,5 +1,3 @@
-using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Groups;

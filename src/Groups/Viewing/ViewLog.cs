@@ -1,6 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Groups;

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Knows whether an owner's device was away for so long that its line may lack writes which their authors have dropped.</summary>

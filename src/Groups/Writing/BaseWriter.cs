@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Asks for a base when the group needs one, and contests the bases that differ from this device's state.</summary>

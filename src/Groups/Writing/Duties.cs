@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Decides when a member's device writes by itself: a key, welcomes, a base, contests, and the closing of links.</summary>

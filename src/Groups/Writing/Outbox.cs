@@ -1,6 +1,4 @@
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups;
 

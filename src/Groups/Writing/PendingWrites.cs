@@ -55,7 +55,7 @@ internal sealed class PendingWrites
     public void Send(FinalState current, byte[] key)
     {
         var chapter = _logs.Roster.Present.Id;
-        foreach (var device in _outbox.Devices.Select(_own.Find).OfType<Model.Types.Sealed.MemberSecret>().Select(secret => secret.Signing))
+        foreach (var device in _outbox.Devices.Select(_own.Find).OfType<MemberSecret>().Select(secret => secret.Signing))
         {
             foreach (var write in _outbox.After(device.KeyId, Math.Max(HighestOf(device.KeyId), current.NumberOf(device.KeyId))))
             {

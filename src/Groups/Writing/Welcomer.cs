@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups;
 
 /// <summary>Writes the welcomes that give new readers the seeds from before their admission. Source: docs/protocol/groups.md#envelopes-and-welcomes.</summary>

@@ -1,7 +1,6 @@
 using Hhs.Protocols;
-using Hhs.Protocols.Wire;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Stands in for an object while its whole log from a server is validated and stored. It buffers the server's further messages.</summary>
 /// <remarks>The object's sync meets the server only afterwards. Otherwise it would request the entries that are already here.</remarks>

@@ -1,8 +1,8 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Runs calls on the event loop, and holds back each result until the entries that the call wrote or read are stored.</summary>
 /// <param name="loop">The event loop.</param>

@@ -1,7 +1,6 @@
-using Hhs.Actors.Objects;
-using Hhs.Peer.App;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Tracks whether one call has written entries, and whether they were stored.</summary>
 /// <remarks>A call's result depends only on its own writes, and not on the writes of concurrent calls.</remarks>

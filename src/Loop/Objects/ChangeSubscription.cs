@@ -1,7 +1,8 @@
 using System.Threading.Channels;
 using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>A subscription to the changes of an object on the event loop.</summary>
 /// <param name="initialQuery">A query whose result is delivered in the stream, in order with the changes; null for none.</param>

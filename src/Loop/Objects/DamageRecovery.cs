@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Reloads an object after the store has quarantined some of its entries, so that it works with the rest and fetches them again.</summary>
 /// <remarks>Use it only on the event loop. Each retry follows the loss of at least one entry, so the retries end.</remarks>

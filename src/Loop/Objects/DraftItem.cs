@@ -1,8 +1,8 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>One item while a <see cref="MapTransaction"/> changes it.</summary>
 /// <param name="key">The item's key.</param>

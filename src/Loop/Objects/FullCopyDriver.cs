@@ -1,11 +1,10 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Sealed;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>
 /// Drives a full copy of one object on the event loop, by executing the effects of its <see cref="ObjectMachine"/> and <see cref="ObjectSync"/>.

@@ -1,10 +1,9 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Peer.App;
-using Hhs.Peer.Store;
 using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>The part of a <see cref="FullCopyDriver"/> that runs a group: it connects the <see cref="GroupHost"/> to the peers and the commits.</summary>
 /// <remarks>An answer resumes its caller at once, and the caller's code must not run during a commit. So the group learns of a commit afterwards.</remarks>

@@ -1,6 +1,7 @@
 using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Lets the login at an app's server control the writes and the lifetime of objects. All methods are called on the event loop.</summary>
 internal interface IObjectHooks

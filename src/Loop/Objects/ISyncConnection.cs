@@ -1,7 +1,6 @@
 using Hhs.Protocols;
-using Hhs.Protocols.Sync;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>A connection to one peer, as seen by the objects that sync over it.</summary>
 internal interface ISyncConnection

@@ -1,6 +1,6 @@
 using Hhs.Protocols;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>The receiver of one object's sync messages: its driver while the object is loaded, and otherwise an <see cref="UnloadedObject"/>.</summary>
 internal interface ISyncTarget

@@ -1,6 +1,6 @@
 using Hhs.Protocols;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Loads the objects that only peers or background work need, a few at a time, and unloads them when they are in sync.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Validates the whole logs that a server has sent together, permissions before data, and stores them in one commit.</summary>
 /// <remarks>If signatures are verified on another thread, the loop commits in between. Use the class on the event loop.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>The named timers of one state machine on the event loop.</summary>
 /// <param name="loop">The event loop.</param>

@@ -2,8 +2,9 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Collects changes of several items of a map, and writes their result as one <see cref="ItemTransaction"/>.</summary>
 /// <remarks>The changes run outside the record, on the items as they were read. They run again if another write has changed one of those.</remarks>

@@ -1,7 +1,8 @@
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Stores the allow list of each object. To a peer that is not on the list, the object appears not to exist.</summary>
 /// <remarks>

@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>The base class that drives one object on the event loop. It executes the effects that full and partial copies have in common.</summary>
 /// <remarks>The sender of a request is either the <see cref="TaskCompletionSource{TResult}"/> of a call, or a <see cref="ChangeSubscription"/>.</remarks>

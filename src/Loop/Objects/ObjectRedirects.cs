@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Leads from the id of a replaced object to its successor, so that the app's handles keep working.</summary>
 /// <remarks>The redirects are stored, because a page keeps its handles when another tab takes over the store. They never apply to peers.</remarks>

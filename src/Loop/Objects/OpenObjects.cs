@@ -1,15 +1,12 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Parts;
 using Hhs.Groups;
-using Hhs.Model.Types.Attachments;
-using Hhs.Peer.App;
-using Hhs.Peer.Store;
-using Hhs.Protocols.Mux;
+using Hhs.Protocols;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Holds the open objects of a peer. It opens each object on first use, and stores the new entries of all objects in one commit.</summary>
 /// <remarks>Use it only on the event loop.</remarks>
@@ -277,7 +274,7 @@ internal sealed class OpenObjects(
         {
             environment.OnGroupGeneration?.Invoke(id, null);
             ObjectSettingsCleanup.DeleteBeforeEntries(journal, id);
-            Actors.Journal.GroupLogs.DropWithLogs(journal, id);
+            Hhs.Replicas.GroupLogs.DropWithLogs(journal, id);
             AttachmentIndex.Remove(journal, id);
             AttachmentIds.Remove(id);
         });

@@ -1,4 +1,4 @@
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Ends the wait for an object that is never in sync with its peers, because somebody keeps writing. Use it on the event loop.</summary>
 /// <remarks>The device must get the entries that the peers had when they connected, and the peers must get those that the device has then.</remarks>

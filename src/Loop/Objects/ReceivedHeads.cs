@@ -1,8 +1,7 @@
-using Hhs.Actors.Objects;
-using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Tracks the latest heads of one peer whose entries are all stored here.</summary>
 /// <remarks>

@@ -1,10 +1,9 @@
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Ends a removed or demoted device's wait for the upload of void changes and their files. Use it on the event loop.</summary>
 /// <remarks>Peers take only a limited amount of such changes, and do not say when they stop. So the upload gets a fixed time.</remarks>

@@ -1,7 +1,7 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Ruled;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Decrypts and judges a long private log in short work items, so that a browser can paint and handle input in between.</summary>
 /// <remarks>

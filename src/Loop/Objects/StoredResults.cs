@@ -1,7 +1,7 @@
 using System.Text;
-using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>A stored cache of small results that were computed from an object's log, so that background work need not load the object.</summary>
 /// <remarks>

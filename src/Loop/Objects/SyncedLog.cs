@@ -1,8 +1,9 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Protocols.Sync;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>A log in memory that peers sync with instead of the stored log. It begins with all entries that were stored at its start, in their order.</summary>
 internal interface ISubstituteLog

@@ -1,8 +1,7 @@
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Answers peers for an object that is not loaded, from its stored heads alone.</summary>
 /// <remarks>

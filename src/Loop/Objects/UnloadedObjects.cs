@@ -1,7 +1,6 @@
-using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Holds an <see cref="UnloadedObject"/> for each stored object that is not loaded, except attachments.</summary>
 /// <remarks>The heads are read from the store once. They stay valid, because only a loaded object gets new entries.</remarks>

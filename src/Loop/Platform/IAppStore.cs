@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Loop;
 
 /// <summary>The open store of an app: a folder, or a database of a browser.</summary>
 internal interface IAppStore

@@ -1,6 +1,6 @@
-using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Loop;
 
 /// <summary>The browser's functions that a peer needs to share one store with other tabs. Hhs.Blazor implements them, and decides nothing.</summary>
 internal interface IBrowserTab

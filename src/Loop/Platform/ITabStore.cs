@@ -1,4 +1,4 @@
-namespace Hhs.Peer.App;
+namespace Hhs.Loop;
 
 /// <summary>A store in a browser, during one turn of this tab. Its journal is in memory, and IndexedDB commits each write a little later.</summary>
 internal interface ITabStore : IAppStore

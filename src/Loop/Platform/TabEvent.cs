@@ -1,4 +1,4 @@
-namespace Hhs.Peer.App;
+namespace Hhs.Loop;
 
 /// <summary>An event of the browser, or a message of another tab. Tabs of different releases exchange the names that begin with <c>Other</c>.</summary>
 internal enum TabEvent

@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 
-namespace Hhs.Peer;
+namespace Hhs.Loop;
 
 /// <summary>Runs work items from connections, timers and callers one at a time, in the order of their arrival.</summary>
 /// <remarks>A browser's worker has one thread. Elsewhere, any thread may run the next work item, but two items never run at once.</remarks>

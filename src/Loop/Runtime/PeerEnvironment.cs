@@ -1,15 +1,10 @@
 using Hhs.Actors.Attachments;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
-using Hhs.Peer.App;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Pool;
+using Hhs.Protocols;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
-namespace Hhs.Peer;
+namespace Hhs.Loop;
 
 /// <summary>The clock, randomness, limits and threading mode of a peer. Simulations replace the defaults.</summary>
 /// <param name="Time">The clock and the timers.</param>

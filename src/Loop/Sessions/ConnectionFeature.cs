@@ -1,6 +1,7 @@
-using Hhs.Protocols.Session;
+using Hhs.Peer.Sessions;
+using Hhs.Protocols;
 
-namespace Hhs.Peer.Sessions;
+namespace Hhs.Loop;
 
 /// <summary>A feature that takes part in a peer's connections, such as presence. It overrides the events that it needs.</summary>
 /// <remarks>The methods are called on the event loop, in the order in which the features were passed to <see cref="Connections.Register"/>.</remarks>

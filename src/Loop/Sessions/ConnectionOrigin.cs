@@ -1,4 +1,4 @@
-namespace Hhs.Peer.Sessions;
+namespace Hhs.Loop;
 
 /// <summary>Describes how a connection was established, and which objects to request on it.</summary>
 /// <param name="ExpectedKey">The expected key of the other peer if this side starts the handshake; null if this side responds.</param>

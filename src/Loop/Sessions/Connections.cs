@@ -1,9 +1,7 @@
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
 using Hhs.Protocols;
-using Hhs.Protocols.Doors;
-using Hhs.Protocols.Pool;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Sessions;
 
@@ -47,7 +45,7 @@ internal sealed class Connections
     }
 
     /// <summary>
-    /// Raised when a peer that supports attachments connects, or starts to sync an object. See <see cref="Actors.Attachments.IAttachmentPeers.PeerJoined"/>.
+    /// Raised when a peer that supports attachments connects, or starts to sync an object. See <see cref="IAttachmentPeers.PeerJoined"/>.
     /// </summary>
     public event Action<KeyId>? PeerJoined;
 

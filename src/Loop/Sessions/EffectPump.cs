@@ -1,4 +1,4 @@
-namespace Hhs.Peer.Sessions;
+namespace Hhs.Loop;
 
 /// <summary>Executes the effects of a state machine in order, even if executing an effect gives the machine another input.</summary>
 /// <param name="dequeue">Dequeues the next effect; returns null if there is none.</param>

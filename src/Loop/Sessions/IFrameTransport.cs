@@ -1,6 +1,7 @@
-using Hhs.Protocols.Sync;
+using Hhs.Peer.Sessions;
+using Hhs.Protocols;
 
-namespace Hhs.Peer.Sessions;
+namespace Hhs.Loop;
 
 /// <summary>A connection that carries whole messages in order.</summary>
 internal interface IFrameTransport

@@ -1,8 +1,7 @@
 using System.Diagnostics;
 using Hhs.Protocols;
-using Hhs.Protocols.Pool;
 
-namespace Hhs.Peer.Sessions;
+namespace Hhs.Loop;
 
 /// <summary>
 /// A connection that a <see cref="Dialler"/> controls: either a sync session with a peer, or the connection on which a relay announces incoming callers.

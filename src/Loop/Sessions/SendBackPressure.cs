@@ -1,4 +1,4 @@
-namespace Hhs.Peer.Sessions;
+namespace Hhs.Loop;
 
 /// <summary>
 /// Adds back-pressure to a connection such as a browser's WebSocket. Such a connection buffers without limit, and only reports its unsent bytes.

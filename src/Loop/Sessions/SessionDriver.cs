@@ -1,21 +1,11 @@
 using System.Diagnostics;
-using Hhs.Actors.Attachments;
-using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Private;
-using Hhs.Peer.Objects;
+using Hhs.Peer.Sessions;
 using Hhs.Protocols;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.PeerExchange;
-using Hhs.Protocols.Presence;
 using Hhs.Protocols.Relay;
-using Hhs.Protocols.Session;
-using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Sessions;
+namespace Hhs.Loop;
 
 /// <summary>Drives one connection to one peer on the event loop, by executing the effects of its <see cref="PeerSession"/>.</summary>
 /// <remarks>The remote peer may sync every object whose allow list permits that peer.</remarks>

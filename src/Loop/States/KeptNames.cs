@@ -1,4 +1,4 @@
-namespace Hhs.Peer.Login;
+namespace Hhs.Loop;
 
 /// <summary>A downloaded collection of a kept family, with its whole name.</summary>
 internal sealed record KeptName(string Name, ContentHash Id, string Kind);

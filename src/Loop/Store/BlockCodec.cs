@@ -1,9 +1,8 @@
 using System.IO.Compression;
 using System.Runtime.InteropServices;
 using Hhs.Actors.Journal;
-using Hhs.Model.Packing;
 
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>An entry of an <see cref="ObjectLog"/>. <c>Prev</c> has each predecessor's distance back in the log.</summary>
 internal sealed record LogEntry(ContentHash Hash, ContentHash PayloadHash, int[] Prev, ReadOnlyMemory<byte> Tags, ReadOnlyMemory<byte> Payload)

@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>The layout of a page's store file: a header, blocks with gaps between them, a catalog, and the log of records since that catalog.</summary>
 /// <remarks>

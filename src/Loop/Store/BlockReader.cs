@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>Reads, verifies and unpacks blocks. A damaged block is reported as <see cref="InvalidDataException"/>.</summary>
 internal sealed class BlockReader(BlockFile file)

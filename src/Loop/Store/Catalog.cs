@@ -1,4 +1,4 @@
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>Encodes the state of a store at a checkpoint: the objects with their blocks, and all else as changes to replay.</summary>
 /// <remarks>The caller must verify a catalog's checksum before decoding it. Source: docs/internals/page-store.md#the-catalog.</remarks>

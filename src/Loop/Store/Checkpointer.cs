@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>Decides when a <see cref="FileJournal"/> makes a checkpoint, which packs the log's entries into blocks and frees the log's space.</summary>
 /// <remarks>The first checkpoint is also the migration from the format of earlier releases. If it fails, the store goes on with its log.</remarks>

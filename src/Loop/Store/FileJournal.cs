@@ -1,8 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Journal;
-using Hhs.Model.Types.Attachments;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>A journal in one file. It suits a browser's file system, which has no database and only a few slow operations.</summary>
 /// <remarks>

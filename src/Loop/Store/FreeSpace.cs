@@ -1,4 +1,4 @@
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>A range of bytes in a file.</summary>
 internal readonly record struct Extent(long Start, long Length)

@@ -1,4 +1,4 @@
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>A file of a store, opened exclusively. Errors, such as a full disk, are thrown as <see cref="IOException"/>.</summary>
 internal interface IStoreFile : IDisposable

@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>Tracks the log entries that were lost through damage in a store file, until peers supply them again.</summary>
 /// <remarks>

@@ -1,7 +1,8 @@
 using System.Runtime.InteropServices;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>The stored entries of one object, numbered in order of arrival: blocks in the file, and then a tail of entries in memory.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>The entries of all objects in a <see cref="FileJournal"/>. This class changes only the memory, and the journal makes that durable.</summary>
 /// <remarks>A call that meets a damaged block removes the block's entries and their descendants, and goes on with the rest.</remarks>

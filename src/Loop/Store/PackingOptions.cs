@@ -1,4 +1,4 @@
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>Decides when and how a <see cref="FileJournal"/> packs entries into blocks.</summary>
 internal sealed record PackingOptions

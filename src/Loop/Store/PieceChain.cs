@@ -1,9 +1,8 @@
 using System.Buffers.Text;
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Model.Types.Attachments;
 
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>
 /// A change to a stored attachment. An attachment is a file split into pieces, and the change replaces all pieces from a given index onwards.

@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Attachments;
-
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>The location of an encrypted piece: the index of its slot, and its length in bytes.</summary>
 internal readonly record struct Slot(int Number, int Length);

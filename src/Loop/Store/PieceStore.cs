@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
-using Hhs.Model.Types.Attachments;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>
 /// Stores the pieces of attachments for a <see cref="FileJournal"/>. The pieces are kept in fixed-size slots of a second file, and never in memory.

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Numerics;
 using System.Security.Cryptography;
 
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>
 /// The framing of records in a store file. A record consists of a marker (8 random bytes, fixed per file), the body's length, a checksum and the body.

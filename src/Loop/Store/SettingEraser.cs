@@ -1,4 +1,4 @@
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>
 /// Erases the earlier values of a setting from a store file. They are overwritten in place, which needs no free space and moves no other record.

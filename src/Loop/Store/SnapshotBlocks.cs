@@ -1,6 +1,6 @@
-using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>Keeps each snapshot of a <see cref="FileJournal"/> as one block of its file. The catalog has only the block's place.</summary>
 /// <remarks>

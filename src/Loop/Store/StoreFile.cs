@@ -1,6 +1,6 @@
-using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>A store file on a local disk. Only its owner can read it, and only one process at a time can open it.</summary>
 internal sealed class StoreFile : IStoreFile

@@ -1,7 +1,7 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
 
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>A block of consecutive entries of one object: its place in the file, and the parts of it that are unpacked in memory.</summary>
 /// <param name="first">The number of the first entry in the object's log.</param>

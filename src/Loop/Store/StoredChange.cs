@@ -1,10 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Model.Packing;
-using Hhs.Model.Types.Attachments;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Store;
+namespace Hhs.Loop;
 
 /// <summary>A change of the store, which is the body of one record in the file.</summary>
 internal closed record StoredChange

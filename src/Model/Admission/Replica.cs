@@ -1,9 +1,4 @@
-using Hhs.Model.Parts;
-using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Groups;
-using Hhs.Model.Types.Opaque;
-
-namespace Hhs.Model.Types;
+namespace Hhs.Model;
 
 /// <summary>The local copy of one object: a log of validated entries, and the object that interprets them.</summary>
 /// <remarks>
@@ -321,7 +316,7 @@ internal sealed class Replica
         if (type is null) return Refuse(RejectCode.Unsupported, $"unknown type '{Reject.Excerpt(typeId)}'");
         bool isTypeScriptType = RuleSet.IsTypeScriptType(typeId);
         _rules.Initialize(entry, isDecided: !isTypeScriptType || registeredType is null);
-        if (!isTypeScriptType && entry.CheckSpelling(Json.Spelling.Ours) is { } wrongSpelling)
+        if (!isTypeScriptType && entry.CheckSpelling(Hhs.Model.Spelling.Ours) is { } wrongSpelling)
             return new Judgement.Refused(wrongSpelling);
         if (CheckBounds(entry) is { } outOfBounds) return new Judgement.Refused(outOfBounds);
         if (type.CheckCreate(create, _types, null) is { } why) return new Judgement.Refused(why);
@@ -346,7 +341,7 @@ internal sealed class Replica
     {
         // A replica that holds only part of the object's data keeps only the index tags for that part.
         if (_scope.PartialData is { } partialData) tags = tags.Where(partialData.Has);
-        if (Rules.Spelling != Json.Spelling.Ours && entry.IsRespelled)
+        if (Rules.Spelling != Hhs.Model.Spelling.Ours && entry.IsRespelled)
         {
             tags = tags.Append(RespelledTag);
             _respelled.Add(Log.Count);

@@ -1,8 +1,4 @@
-using Hhs.Model.Parts;
-using Hhs.Model.States;
-using Hhs.Model.Types.Set;
-
-namespace Hhs.Model.Types;
+namespace Hhs.Model;
 
 /// <summary>
 /// Determines which rule set an object follows. A rule set is the way one release of the protocol's TypeScript implementation hashes, signs

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>Finds out whether a history contains an entry, without computing the history's vector clock.</summary>
 /// <remarks>

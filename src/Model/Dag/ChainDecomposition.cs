@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>Splits a growing graph into chains, in which each entry is an ancestor of the next. Every entry is in exactly one chain.</summary>
 /// <remarks>

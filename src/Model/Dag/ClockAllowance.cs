@@ -1,4 +1,4 @@
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>A token bucket that fills as a log grows. It keeps the total cost of the log's clocks proportional to the log's size.</summary>
 /// <param name="perEntry">The tokens that each entry adds.</param>

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>Caches the results of merging vector clocks, so that repeated merges allocate little.</summary>
 /// <remarks>

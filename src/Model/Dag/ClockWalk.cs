@@ -1,7 +1,7 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
 
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>Computes the vector clock of a history, by walking back from its heads to entries whose clocks are in memory.</summary>
 /// <remarks>The walk visits each entry at most once. It visits newer entries first, because their clocks often cover the older ones.</remarks>

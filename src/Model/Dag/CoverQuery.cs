@@ -1,4 +1,4 @@
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>
 /// Finds a cover: the latest entries in a history that match a tag filter and a predicate. "Latest" means that no other matching entry descends from

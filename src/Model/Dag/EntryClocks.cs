@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>The vector clock of each entry's ancestors, in memory that is proportional to the size of the log.</summary>
 /// <remarks>

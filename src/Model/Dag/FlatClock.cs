@@ -1,4 +1,4 @@
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>A mutable vector clock with one count for each chain of a log. It unites the histories of many concurrent entries.</summary>
 /// <remarks>Uniting immutable <see cref="HistoryClock"/>s allocates new nodes for each entry. This class allocates once, but visits all chains.</remarks>

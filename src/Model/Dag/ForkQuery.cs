@@ -1,4 +1,4 @@
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>Computes where the histories of two versions diverge, as a <see cref="ForkPosition"/>.</summary>
 /// <remarks>

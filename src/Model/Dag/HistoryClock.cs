@@ -350,4 +350,4 @@ public sealed class HistoryClock
 /// <param name="Chain">The chain's number.</param>
 /// <param name="Left">The number of the chain's entries in the left history.</param>
 /// <param name="Right">The number of the chain's entries in the right history.</param>
-public readonly record struct ClockDifference(int Chain, int Left, int Right);
+internal readonly record struct ClockDifference(int Chain, int Left, int Right);

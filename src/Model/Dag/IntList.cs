@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>A growable list of integers. It is a struct to save memory, because a log holds very many short lists.</summary>
 internal struct IntList

@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>Assigns the numbers 0, 1, 2, ... to distinct values in order of first appearance, and maps in both directions.</summary>
 /// <remarks>

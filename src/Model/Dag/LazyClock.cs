@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>The history of some entries, whose vector clock is computed on demand and cached only for a while.</summary>
 /// <param name="owner">The clocks of the log.</param>

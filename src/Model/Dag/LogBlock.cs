@@ -1,4 +1,4 @@
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>The stored entries of a log, from the first entry on, without their payloads and payload hashes.</summary>
 /// <param name="Hashes">The entries' hashes. The array may have spare capacity for later entries. The restored log takes ownership of it.</param>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>
 /// The list of log entries that have one index tag, or one tag key.

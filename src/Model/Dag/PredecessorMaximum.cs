@@ -1,4 +1,4 @@
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>Finds the largest value among the predecessors of entries. It reads each of the <see cref="SharedMerges"/> only once.</summary>
 /// <param name="log">The log.</param>

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>A compressed list of integers. A regular block of values, such as 7, 7, 7 or 4, 5, 6, is stored as just its start and step.</summary>
 /// <remarks>

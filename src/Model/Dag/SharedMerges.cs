@@ -1,6 +1,4 @@
-using Hhs.Model.Packing;
-
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>Long lists of predecessors that a log stores once, however many entries are based on them.</summary>
 /// <remarks>

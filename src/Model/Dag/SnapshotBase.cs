@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>Translates between hashes and entry numbers in a log that starts from a snapshot, and lacks the history before that snapshot.</summary>
 /// <remarks>

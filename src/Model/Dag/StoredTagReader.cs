@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>Reads the tags of one <see cref="LogBlock"/>, and returns their numbers in a <see cref="TagTable"/>.</summary>
 /// <remarks>

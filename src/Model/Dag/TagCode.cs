@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>Encodes an entry's index tags as bytes for the store, so that an object can be loaded without reading its payloads.</summary>
 /// <remarks>

@@ -1,8 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Hhs.Model.Packing;
 
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>The entries that have each tag of a log, as linked lists that begin with the latest entry.</summary>
 /// <remarks>

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
-using Hhs.Model.Packing;
 
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>The inverted index of a log. It maps each tag (a key and value that describe an entry), and each tag key, to the entries that have it.</summary>
 /// <remarks>

@@ -1,9 +1,8 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
-using Hhs.Model.Packing;
 
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>Numbers the distinct tags of a log, and their keys, in order of first appearance.</summary>
 internal sealed class TagTable

@@ -1,7 +1,7 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
 
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>Numbers the distinct pairs of a key's number and a text, in order of first appearance.</summary>
 /// <remarks>

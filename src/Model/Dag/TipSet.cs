@@ -1,4 +1,4 @@
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>
 /// The heads of a growing log, which are its entries without successors, both as entry numbers and as hashes.

@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
-using Hhs.Model.Packing;
 
-namespace Hhs.Model.Dag;
+namespace Hhs.Model;
 
 /// <summary>
 /// Holds the index tags of a loaded log until the log builds its tag index.

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types;
+namespace Hhs.Model;
 
 /// <summary>Generates the nonces for a replica's operations. An object and its nested objects share one instance.</summary>
 /// <remarks>

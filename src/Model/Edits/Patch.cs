@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Authority;
 
-namespace Hhs.Model.Types;
+namespace Hhs.Model;
 
 /// <summary>Computes the operations for an undo, revert or restore, as a three-way merge like <c>git revert</c>.</summary>
 /// <remarks>

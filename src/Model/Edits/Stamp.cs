@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Text;
 using Hhs.Model.Types.Authority;
 
-namespace Hhs.Model.Types;
+namespace Hhs.Model;
 
 /// <summary>The time and author name that are encoded in an operation's nonce. A stamp is not verified, and does not affect how writes merge.</summary>
 /// <remarks>

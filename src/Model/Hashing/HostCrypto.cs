@@ -1,4 +1,4 @@
-namespace Hhs.Model.Hashing;
+namespace Hhs.Model;
 
 /// <summary>
 /// SHA-256 and ChaCha20-Poly1305 as supplied by the environment that hosts the .NET runtime.

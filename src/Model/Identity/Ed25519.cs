@@ -1,6 +1,4 @@
-using Hhs.Model.Identity.Providers;
-
-namespace Hhs.Model.Identity;
+namespace Hhs.Model;
 
 /// <summary>Ed25519 signatures, verified by the rules of ZIP-215.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Hhs.Model.Identity;
+namespace Hhs.Model;
 
 /// <summary>A point of the curve of Ed25519 in extended coordinates: x = X/Z, y = Y/Z, xy = T/Z.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.Intrinsics.X86;
 
-namespace Hhs.Model.Identity;
+namespace Hhs.Model;
 
 /// <summary>An integer modulo p = 2^255 - 19, in five limbs of 51 bits.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Model.Identity;
+namespace Hhs.Model;
 
 /// <summary>Decodes Base64 as leniently as browsers do, because the TypeScript version decodes keys and signatures that way.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Identity;
+namespace Hhs.Model;
 
 /// <summary>A signature algorithm. Each serialized public key contains the name of its algorithm.</summary>
 internal interface ISignatureSuite

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Model.Identity;
+namespace Hhs.Model;
 
 /// <summary>Signs and verifies payloads in the format of the TypeScript version at commit d3c0937.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Identity;
+namespace Hhs.Model;
 
 /// <summary>Detects Ed25519 signatures that ZIP-215 accepts but stricter rules refuse: keys of small order, and non-canonical point encodings.</summary>
 /// <remarks>

@@ -1,6 +1,4 @@
-using Hhs.Model.Identity.Providers;
-
-namespace Hhs.Model.Identity;
+namespace Hhs.Model;
 
 /// <summary>X25519 key agreement (RFC 7748). It uses the same library as Ed25519.</summary>
 /// <remarks>Scalars and points must have 32 bytes. Other lengths cause an <see cref="ArgumentException"/>.</remarks>

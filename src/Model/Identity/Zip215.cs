@@ -1,7 +1,7 @@
 using System.Numerics;
 using System.Security.Cryptography;
 
-namespace Hhs.Model.Identity;
+namespace Hhs.Model;
 
 /// <summary>Verifies an Ed25519 signature exactly by the rules of ZIP-215, so that all replicas reach the same result.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Buffers.Text;
 
-namespace Hhs.Model.Json;
+namespace Hhs.Model;
 
 /// <summary>
 /// Checks that Base64 text is canonical. Several texts can decode to the same bytes, because decoders skip white space and may ignore spare bits.

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Json;
+namespace Hhs.Model;
 
 /// <summary>Finds the end of a canonical JSON value in untrusted UTF-8 text, without building the value.</summary>
 /// <remarks>

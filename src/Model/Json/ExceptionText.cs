@@ -1,7 +1,7 @@
 using System.Runtime.ExceptionServices;
 using System.Runtime.Serialization;
 
-namespace Hhs.Model.Json;
+namespace Hhs.Model;
 
 /// <summary>Lets an exception pass through the serializers of Akka.NET with its properties.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Json;
+namespace Hhs.Model;
 
 /// <summary>Writes a literal as the ordinary JSON (RFC 8259) that is sent and stored. Hashes use <see cref="CanonicalJson"/> instead.</summary>
 /// <remarks>Keys are in ordinal order, so each literal has exactly one text. <see cref="LiteralReader"/> parses that text back to an equal literal.</remarks>

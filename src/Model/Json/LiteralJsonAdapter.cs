@@ -4,7 +4,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 
-namespace Hhs.Model.Json.Converters;
+namespace Hhs.Model;
 
 /// <summary>Reads and writes literals with the reader and writer of System.Text.Json.</summary>
 internal static class LiteralJsonAdapter

@@ -5,7 +5,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Unicode;
 
-namespace Hhs.Model.Json;
+namespace Hhs.Model;
 
 /// <summary>A strict parser that turns untrusted JSON into a <see cref="Literal"/>. It returns a reason for bad input, and never throws.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Hhs.Model.Json;
+namespace Hhs.Model;
 
 /// <summary>Formats numbers as ECMAScript does, and checks whether a number survives conversion to a double.</summary>
 /// <remarks>

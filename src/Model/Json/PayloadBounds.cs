@@ -1,4 +1,4 @@
-namespace Hhs.Model.Json;
+namespace Hhs.Model;
 
 /// <summary>Checks the size and depth limits of all payloads, so that a payload's stored JSON can always be parsed again.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Json;
+namespace Hhs.Model;
 
 /// <summary>
 /// The variants of canonical JSON, the text over which hashes are computed.

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Json;
+namespace Hhs.Model;
 
 /// <summary>The reasons why a value's canonical JSON differs between this library's own format and RFC 8785.</summary>
 [Flags]

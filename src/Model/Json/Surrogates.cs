@@ -1,4 +1,4 @@
-namespace Hhs.Model.Json;
+namespace Hhs.Model;
 
 /// <summary>Finds and replaces lone surrogates, which make a UTF-16 string invalid.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using System.Runtime.Serialization;
 using System.Text;
 
-namespace Hhs.Model.Json;
+namespace Hhs.Model;
 
 /// <summary>Packs several strings into one, as a JSON array. Values use it to pass through a serializer that cannot write their members.</summary>
 /// <remarks>

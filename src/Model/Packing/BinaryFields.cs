@@ -1,4 +1,4 @@
-namespace Hhs.Model.Packing;
+namespace Hhs.Model;
 
 /// <summary>Reads and writes field encodings that several binary formats share.</summary>
 internal static class BinaryFields

@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Runtime.InteropServices;
 
-namespace Hhs.Model.Packing;
+namespace Hhs.Model;
 
 /// <summary>Compresses bytes in memory with Deflate, which is also available in browsers.</summary>
 internal static class Deflate

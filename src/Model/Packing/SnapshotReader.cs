@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Hhs.Model.Packing;
+namespace Hhs.Model;
 
 /// <summary>Reads the values that a <see cref="SnapshotWriter"/> wrote, in the same order.</summary>
 /// <remarks>Arrays are returned as slices of the input. Each method throws <see cref="InvalidDataException"/> if the input is too short.</remarks>

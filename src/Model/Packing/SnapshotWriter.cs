@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 
-namespace Hhs.Model.Packing;
+namespace Hhs.Model;
 
 /// <summary>Writes the plaintext of a private object's local snapshot, for <see cref="SnapshotReader"/>.</summary>
 /// <remarks>Only the same build on the same device reads a snapshot. So values keep their layout in memory, and an array is read in one step.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Packing;
+namespace Hhs.Model;
 
 /// <summary>The marker bytes that <see cref="TextPacker"/> inserts into the text.</summary>
 internal enum TextMark : byte

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
 
-namespace Hhs.Model.Packing;
+namespace Hhs.Model;
 
 /// <summary>Compresses the JSON payloads of one log, for a message or for a block in the store.</summary>
 /// <remarks>

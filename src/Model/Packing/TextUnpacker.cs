@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Model.Packing;
+namespace Hhs.Model;
 
 /// <summary>Decompresses the output of <see cref="TextPacker"/>. It is safe for untrusted input.</summary>
 /// <remarks>The texts are read one at a time, because a text can refer to the hash of an earlier entry, which the caller registers in between.</remarks>

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Hhs.Model.Packing;
+namespace Hhs.Model;
 
 /// <summary>Variable-length integers (LEB128). Each byte holds seven bits, starting with the lowest bits.</summary>
 internal static class Varint

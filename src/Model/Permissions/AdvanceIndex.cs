@@ -1,6 +1,7 @@
+using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 
-namespace Hhs.Model.Types.Authority;
+namespace Hhs.Model;
 
 /// <summary>Answers an object's permission checks by lookups, if its capability object is <see cref="SimpleCapabilities">simple</see>.</summary>
 /// <remarks>

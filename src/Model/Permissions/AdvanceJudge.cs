@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Authority;
+
+namespace Hhs.Model;
 
 /// <summary>Decides which ref-advances take effect. A ref-advance is an entry that switches an object to a newer version of its permissions object.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
-using Hhs.Model.States;
+using Hhs.Model.Types.Authority;
 
-namespace Hhs.Model.Types.Authority;
+namespace Hhs.Model;
 
 /// <summary>Builds the part of an object's snapshot that records which version of its permissions object is in effect.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>

@@ -1,8 +1,7 @@
 using System.Text;
-using Hhs.Model.States;
-using Hhs.Model.Types.Members;
+using Hhs.Model.Types.Capabilities;
 
-namespace Hhs.Model.Types.Capabilities;
+namespace Hhs.Model;
 
 /// <summary>Builds the state collections of a capability object: its identities, capabilities and holders.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>

@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Authority;
 
-namespace Hhs.Model.Types.Capabilities;
+namespace Hhs.Model;
 
 /// <summary>The payload formats of the two capability object types.</summary>
 /// <remarks>Source: docs/protocol/capabilities.md#payloads.</remarks>

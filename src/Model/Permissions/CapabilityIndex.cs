@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Capabilities;
+namespace Hhs.Model;
 
 /// <summary>A grant or revoke, decoded for use by views.</summary>
 /// <param name="IsRevoke">True for a revoke, false for a grant.</param>

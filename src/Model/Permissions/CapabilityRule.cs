@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Capabilities;
+using Hhs.Model.Types.Capabilities;
+
+namespace Hhs.Model;
 
 /// <summary>
 /// A capability's definition at a version. <c>Origins</c> are the entries that created it and are not cancelled by a deletion, in ordinal

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Capabilities;
+namespace Hhs.Model;
 
 /// <summary>The keys of the tags by which a capability object's entries are indexed.</summary>
 /// <remarks>

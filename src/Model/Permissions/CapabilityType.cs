@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Authority;
-
 namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>

@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Capabilities;
 
-namespace Hhs.Model.Types.Authority;
+namespace Hhs.Model;
 
 /// <summary>The signatures of three entries that give a key a capability in one object. The grantee appends the entries before its first write.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Model.Types.Authority;
+namespace Hhs.Model;
 
 /// <summary>The queries that the permission checks of other objects make on a capability object.</summary>
 internal interface ICapabilities

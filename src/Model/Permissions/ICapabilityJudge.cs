@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Capabilities;
+using Hhs.Model.Types.Capabilities;
+
+namespace Hhs.Model;
 
 /// <summary>
 /// Decides which identity holds which capability, taking into account all entries of one version.

@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Capabilities;
+using Hhs.Model.Types.Capabilities;
+
+namespace Hhs.Model;
 
 /// <summary>Refuses new capabilities that would manage themselves, directly or through others. The log itself accepts them.</summary>
 /// <remarks>

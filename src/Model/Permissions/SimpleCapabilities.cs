@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Capabilities;
+using Hhs.Model.Types.Capabilities;
+
+namespace Hhs.Model;
 
 /// <summary>Recognizes a simple capability object, such as that of an app's server. In it, no verdict depends on concurrent entries.</summary>
 /// <remarks>

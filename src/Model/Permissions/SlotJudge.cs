@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Capabilities;
+using Hhs.Model.Types.Capabilities;
+
+namespace Hhs.Model;
 
 /// <summary>
 /// Decides which identity holds which capability, by the rules of the TypeScript implementation since autumn 2026.

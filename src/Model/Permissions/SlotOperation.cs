@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Capabilities;
+using Hhs.Model.Types.Capabilities;
+
+namespace Hhs.Model;
 
 /// <summary>A grant or revoke, with its verdict: live (it counts) or void.</summary>
 /// <param name="pair">The identity and capability that the operation is about.</param>

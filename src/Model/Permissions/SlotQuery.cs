@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Capabilities;
+namespace Hhs.Model;
 
 /// <summary>Asks whether an identity holds a capability at a version, while it is still undecided which grants and revokes take effect.</summary>
 /// <remarks>

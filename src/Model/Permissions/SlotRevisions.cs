@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Capabilities;
+using Hhs.Model.Types.Capabilities;
+
+namespace Hhs.Model;
 
 /// <summary>Finds the grants and revokes that two versions both contain, but that take effect in only one of them.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Capabilities;
+using Hhs.Model.Types.Capabilities;
+
+namespace Hhs.Model;
 
 /// <summary>Decides which grants and revokes take effect (are live) and which are ignored (are void), given all entries of one version.</summary>
 /// <remarks>

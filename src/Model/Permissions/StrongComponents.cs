@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Capabilities;
+namespace Hhs.Model;
 
 /// <summary>
 /// Finds the strongly connected components of a graph with Tarjan's algorithm. It uses no recursion, because a peer can create long chains.

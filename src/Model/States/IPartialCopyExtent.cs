@@ -1,6 +1,6 @@
 using Hhs.Model.Parts;
 
-namespace Hhs.Model.Types;
+namespace Hhs.Model;
 
 /// <summary>
 /// Tells which parts of an object a partial copy holds. Data that is missing from the copy may still exist in the full object.

@@ -1,7 +1,6 @@
 using System.Text;
-using Hhs.Model.States;
 
-namespace Hhs.Model.Parts;
+namespace Hhs.Model;
 
 /// <summary>All items in one range of a collection, as they were in the snapshot that a partial copy starts from.</summary>
 /// <param name="Collection">The collection's name.</param>

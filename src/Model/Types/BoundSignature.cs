@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Authority;
+namespace Hhs.Model;
 
 /// <summary>Signs and verifies the payloads of this library's own data types. A signature is valid only for one object and one set of predecessors.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types;
+namespace Hhs.Model;
 
 /// <summary>The rule for the winner of concurrent writes: the write whose entry has the greatest hash wins.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types;
+namespace Hhs.Model;
 
 /// <summary>Stands in for an app's own data type in a message from another node. Only the node that runs the object has the implementation.</summary>
 internal sealed class NamedType(string typeId) : IReplicatedType

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Authority;
+namespace Hhs.Model;
 
 /// <summary>
 /// A signature that is waiting to be verified, with everything that verification needs.

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Authority;
+namespace Hhs.Model;
 
 /// <summary>
 /// Signs and verifies operations of the data types that the TypeScript implementation also has.

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Authority;
+namespace Hhs.Model;
 
 /// <summary>A cache of signatures that were verified ahead of their batch of entries. Validation checks it before it verifies a signature.</summary>
 /// <remarks>A result applies only to the same payload instance, and to the key, object, type and predecessors that it was verified for.</remarks>

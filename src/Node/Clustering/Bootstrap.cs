@@ -5,7 +5,7 @@ using Akka.Management.Cluster.Bootstrap;
 using Akka.Management.Dsl;
 using static Akka.Management.Cluster.Bootstrap.ContactPoint.HttpBootstrapJsonProtocol;
 
-namespace Hhs.Node.Clustering;
+namespace Hhs.Node;
 
 /// <summary>
 /// Lets a node that has no configured seed nodes find its cluster, with Akka.Management's Cluster Bootstrap.

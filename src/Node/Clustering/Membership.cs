@@ -2,12 +2,12 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Akka.Actor;
 using Akka.Configuration;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Cluster;
-using Hhs.Cluster.Placement;
 
-namespace Hhs.Node.Clustering;
+namespace Hhs.Node;
 
 /// <summary>The cluster operations that commands and the health endpoint need: starting a node, reading the status, and downing a member.</summary>
 internal static class Membership

@@ -1,4 +1,4 @@
-namespace Hhs.Node.Control;
+namespace Hhs.Node;
 
 /// <summary>Forwards the caller's standard input to the node that executes a command. Nothing is read before the command requests input.</summary>
 /// <param name="from">The caller's input.</param>

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 
-namespace Hhs.Node.Control;
+namespace Hhs.Node;
 
 /// <summary>The client of the control socket. It forwards a command to the running node that has the store open.</summary>
 internal static class ControlClient

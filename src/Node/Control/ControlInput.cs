@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Hhs.Node.Control;
+namespace Hhs.Node;
 
 /// <summary>Reads, inside the running node, the standard input that a caller in another process sends line by line.</summary>
 /// <param name="caller">The connection on which a line is requested when the buffer is empty.</param>

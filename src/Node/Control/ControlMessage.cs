@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Hhs.Node.Control;
+namespace Hhs.Node;
 
 /// <summary>A message on the control socket, between a calling process and a running node. Each message is one line of JSON.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Hhs.Node.Control;
+namespace Hhs.Node;
 
 /// <summary>Writes messages to the control socket. It is thread-safe, so concurrent messages are never interleaved.</summary>
 internal sealed class ControlOutput(Stream stream)

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 
-namespace Hhs.Node.Control;
+namespace Hhs.Node;
 
 /// <summary>Resolves a command line that another process has sent to a running node.</summary>
 /// <param name="arguments">The command line.</param>

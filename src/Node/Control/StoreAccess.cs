@@ -1,7 +1,9 @@
 using System.Diagnostics;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
+using Hhs.Sqlite;
 
-namespace Hhs.Node.Control;
+namespace Hhs.Node;
 
 /// <summary>Acquires the store's lock for a command, and waits while another process holds it.</summary>
 /// <param name="canForward">Whether a running node can execute the command.</param>

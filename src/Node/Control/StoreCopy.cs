@@ -1,6 +1,7 @@
-using Hhs.Actors.Journal;
+using Hhs.Actors;
+using Hhs.Sqlite;
 
-namespace Hhs.Node.Control;
+namespace Hhs.Node;
 
 /// <summary>Runs a read-only command on a temporary copy of a store that another process has locked.</summary>
 /// <remarks>

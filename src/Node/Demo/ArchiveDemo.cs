@@ -1,9 +1,8 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Hhs.Node.Demo.Nodes;
-using static Hhs.Node.Demo.Nodes.DemoScreen;
+using static Hhs.Node.DemoScreen;
 
-namespace Hhs.Node.Demo;
+namespace Hhs.Node;
 
 /// <c>hhs demo archive</c>: a phone syncs a partial copy of a large archive and edits it offline. Another node takes a full copy.
 internal sealed class ArchiveDemo(DemoStage stage, int count)

@@ -1,7 +1,4 @@
-using Hhs.Node.Control;
-using Hhs.Node.Demo.Nodes;
-
-namespace Hhs.Node.Demo;
+namespace Hhs.Node;
 
 /// <summary>
 /// <c>hhs demo box-office</c>: offices sell the same seats offline, as transactions in a space.

@@ -1,6 +1,4 @@
-using Hhs.Node.Demo.Nodes;
-
-namespace Hhs.Node.Demo;
+namespace Hhs.Node;
 
 /// <summary>
 /// An independent check for the box-office demo. It recomputes the sales, the seat owners and the stock of theatre programmes from the

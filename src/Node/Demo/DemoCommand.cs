@@ -1,9 +1,6 @@
-using Hhs.Actors.Transport;
-using Hhs.Node.Commands;
-using Hhs.Node.Demo.Clusters;
-using Hhs.Node.Demo.Nodes;
+using Hhs.Actors;
 
-namespace Hhs.Node.Demo;
+namespace Hhs.Node;
 
 /// <c>hhs demo</c>: runs a scenario with real node processes on this machine, using the same commands that users type.
 internal static class DemoCommand

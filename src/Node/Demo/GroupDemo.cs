@@ -1,12 +1,9 @@
 using System.Text;
 using System.Text.Json;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
-using Hhs.Node.Demo.Nodes;
+using Hhs.Actors;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Demo;
+namespace Hhs.Node;
 
 /// <c>hhs demo group</c>: a club whose relay makes writes final without reading them. It shows a cheat, a double booking and a removal.
 internal sealed class GroupDemo(DemoStage stage)

@@ -1,4 +1,4 @@
-namespace Hhs.Node.Demo;
+namespace Hhs.Node;
 
 /// <summary>The outcome of the group demo.</summary>
 /// <param name="Cheat">Eve's edit with a modified app.</param>

@@ -1,7 +1,6 @@
 using System.Text.Json;
-using Hhs.Node.Demo.Nodes;
 
-namespace Hhs.Node.Demo;
+namespace Hhs.Node;
 
 /// <c>hhs demo permissions</c>: an editor writes offline while the owner revokes the permission. The result shows which writes are ignored.
 internal sealed class PermissionsDemo(DemoStage stage)

@@ -1,8 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
-using Hhs.Node.Demo.Nodes;
 
-namespace Hhs.Node.Demo;
+namespace Hhs.Node;
 
 /// <summary>
 /// One node's report on a space: each entry, whether it is committed or rolled back, and the resulting values.

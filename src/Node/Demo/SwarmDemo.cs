@@ -1,9 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using Hhs.Node.Demo.Nodes;
-using static Hhs.Node.Demo.Nodes.DemoScreen;
+using static Hhs.Node.DemoScreen;
 
-namespace Hhs.Node.Demo;
+namespace Hhs.Node;
 
 /// <c>hhs demo swarm</c>: nodes find each other through a tracker and share objects, despite late joins, crashes and a network partition.
 internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCount)

@@ -1,7 +1,6 @@
 using System.Diagnostics;
-using Hhs.Node.Demo.Nodes;
 
-namespace Hhs.Node.Demo;
+namespace Hhs.Node;
 
 /// <c>hhs demo</c>: nodes edit one set offline, and then connect. One node is killed while it syncs. All nodes must end with the same data.
 internal sealed class SyncDemo(DemoStage stage, int count, int entries)

@@ -1,9 +1,10 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Telemetry;
 
-namespace Hhs.Node.Health;
+namespace Hhs.Node;
 
 /// <summary>Formats a tree of actors as table rows or as JSON.</summary>
 internal static class ActorTreeDisplay

@@ -1,12 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Hhs.Actors.Node;
-using Hhs.Actors.Transport;
-using Hhs.Node.Clustering;
 using Microsoft.AspNetCore.Http;
 
-namespace Hhs.Node.Health;
+namespace Hhs.Node;
 
 /// <summary>
 /// The HTTP endpoint for supervisors and Prometheus.

@@ -2,7 +2,7 @@ using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Net;
 
-namespace Hhs.Node.Health;
+namespace Hhs.Node;
 
 /// <summary>The option <c>--health [ADDRESS:]PORT</c>. The default address is 127.0.0.1, because the endpoint has no password and no TLS.</summary>
 internal static class HealthOption

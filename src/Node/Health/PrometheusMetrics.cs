@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text;
 using Hhs.Actors.Telemetry;
 
-namespace Hhs.Node.Health;
+namespace Hhs.Node;
 
 /// <summary>Aggregates the measurements of the Hhs meter, and formats them as Prometheus text.</summary>
 internal sealed class PrometheusMetrics : IDisposable

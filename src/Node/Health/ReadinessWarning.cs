@@ -1,6 +1,6 @@
 using Hhs.Actors.Node;
 
-namespace Hhs.Node.Health;
+namespace Hhs.Node;
 
 /// <summary>Keeps a command that shows a running node from looking fine while that node cannot work, as on a full disk.</summary>
 internal static class ReadinessWarning

@@ -4,7 +4,7 @@ using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
 
-namespace Hhs.Node.Health;
+namespace Hhs.Node;
 
 /// <summary>The OpenTelemetry exporter. It sends spans and metrics to the collector that the OTEL_EXPORTER_OTLP environment variables name.</summary>
 internal sealed class TelemetryExporter : IDisposable

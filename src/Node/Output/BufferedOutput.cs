@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>
 /// Buffers standard output into large blocks. This matters when a running node executes the command for another process, because each write

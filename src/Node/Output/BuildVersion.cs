@@ -1,7 +1,7 @@
 using System.CommandLine.Invocation;
 using System.Reflection;
 
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>The action of <c>--version</c>. It prints the version and, if known, the commit, as in <c>0.1.1364+52a02d3c91e7</c>.</summary>
 internal sealed class BuildVersion : SynchronousCommandLineAction

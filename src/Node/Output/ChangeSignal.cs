@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Threading.Channels;
 using Hhs.Actors.Telemetry;
 
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>
 /// Signals that a node in this process has done something, which it detects from the node's metrics.

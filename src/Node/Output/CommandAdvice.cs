@@ -1,6 +1,6 @@
-using Hhs.Actors;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>
 /// Rewrites the advice in the library's error messages so that it names the matching <c>hhs</c> command.

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>The context of a command that a running node executes for another process: the caller's streams, and the node.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>Exit codes of the process. Scripts rely on these numbers: each command's help lists them, and they do not change.</summary>
 internal static class ExitCode

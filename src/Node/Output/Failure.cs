@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Akka.Actor;
 using Akka.Configuration;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
@@ -9,7 +10,7 @@ using Hhs.Actors.Spaces;
 using Hhs.Actors.Transport;
 using Hhs.Model.Settling;
 
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>Maps exceptions to exit codes and messages, and prints errors and warnings.</summary>
 internal static class Failure
@@ -59,7 +60,7 @@ internal static class Failure
     // Masks passwords. This is a separate method, so that the SQL assembly is loaded only for messages that mention PostgreSQL.
     // Loading it would fail while reporting "too many open files".
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static string WithoutPasswords(string message) => Sql.Postgres.PostgresAddress.RedactIn(message);
+    private static string WithoutPasswords(string message) => Sql.PostgresAddress.RedactIn(message);
 
     private const string NodeStopped = "the node has stopped: start it, and repeat the command. Acknowledged writes are stored";
 }

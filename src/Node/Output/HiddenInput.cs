@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>Reads a line from this process's terminal without echoing it, such as a passphrase.</summary>
 internal static class HiddenInput

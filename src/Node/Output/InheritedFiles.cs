@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>Detects which file descriptors this process has inherited, such as its standard input and output.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>Turns Ctrl-C and SIGTERM into a cancellation token. A second signal ends the process at once.</summary>
 internal sealed class InterruptSignal : IDisposable

@@ -2,7 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>Helpers for the <c>--json</c> output, which has one JSON object on each line.</summary>
 internal static class JsonLine

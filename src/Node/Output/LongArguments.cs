@@ -1,4 +1,4 @@
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>Shortens long arguments that an error message quotes, because they would push the reason off the screen.</summary>
 internal static class LongArguments

@@ -1,4 +1,4 @@
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>The running program, for commands that start it again.</summary>
 internal static class OwnProgram

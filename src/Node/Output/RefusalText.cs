@@ -1,9 +1,8 @@
 using System.Text.Json.Nodes;
-using Hhs.Actors.Spaces;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>Formats a rule's refusal with its item and its error, because the user of a command is often the author of the rules.</summary>
 internal static class RefusalText

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors;
 using Spectre.Console;
 
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>Writes a command's results to standard output, as JSON lines, plain text, or framed tables in a terminal.</summary>
 internal sealed class Report(bool json)

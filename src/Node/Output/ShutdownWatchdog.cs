@@ -1,4 +1,4 @@
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>
 /// Ends the process by force if the command is still running five seconds after Ctrl-C or SIGTERM.

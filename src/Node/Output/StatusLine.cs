@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>Prints the status of a running node. In a terminal it overwrites one line, and otherwise it prints a new line for each change.</summary>
 internal sealed class StatusLine(Report report)

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace Hhs.Node.Output;
+namespace Hhs.Node;
 
 /// <summary>A JSON object that is streamed to the output, because its arrays can have a million items.</summary>
 internal sealed class StreamingJsonObject

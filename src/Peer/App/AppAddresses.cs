@@ -1,7 +1,7 @@
 using Hhs.Actors.Mesh;
 using Hhs.Peer.Sessions;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>The parsed addresses of an <see cref="HhsPeer"/>. The constructor throws <see cref="ArgumentException"/> for an invalid one.</summary>
 internal sealed class AppAddresses(HhsPeer app)

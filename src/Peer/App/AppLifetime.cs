@@ -1,7 +1,8 @@
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Node;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Opens the store of an <see cref="HhsPeer"/> on its first use, and closes it once. The store is in a folder, or in a browser.</summary>
 /// <remarks>

@@ -1,11 +1,11 @@
 using Hhs.Actors.Attachments;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Groups;
 using Hhs.Model.Types.Authority;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Connects an app's local collections, attachments, devices and members to its peer. Each of their calls awaits the opening of the store.</summary>
 internal sealed class AppObjects(HhsPeer app) : INamedObjects

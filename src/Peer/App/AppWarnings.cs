@@ -1,4 +1,4 @@
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Passes warnings to an app's callback. The callback may block, throw or call the peer, so it never runs on the event loop.</summary>
 internal sealed class AppWarnings(Action<string> callback)

@@ -1,8 +1,8 @@
 using System.Net.WebSockets;
 using System.Threading.Channels;
-using Hhs.Peer.Sessions;
+using Hhs.Loop;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>A WebSocket in a Blazor app, with a limit for the frames that have arrived and are not read yet.</summary>
 /// <remarks>

@@ -1,8 +1,9 @@
 using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>The lifetime of an <see cref="HhsPeer"/> whose store is in a folder.</summary>
 /// <remarks>

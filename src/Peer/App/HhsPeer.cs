@@ -5,8 +5,8 @@ using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Spaces;
 using Hhs.Groups;
+using Hhs.Loop;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
@@ -18,8 +18,8 @@ using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
-using Hhs.Peer.App;
 using Hhs.Peer.Sessions;
+using Hhs.Replicas;
 
 namespace Hhs.Peer;
 

@@ -1,13 +1,10 @@
 using System.Collections.Concurrent;
-using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Peer.Login;
-using Hhs.Peer.Objects;
+using Hhs.Login;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Performs one call of <see cref="HhsPeer.SyncAsync"/>: it reconnects, then waits until the other peers need nothing more from this device.</summary>
 /// <param name="app">The app's <c>HhsPeer</c>, which knows the collections that the server hosts.</param>

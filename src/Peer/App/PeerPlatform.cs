@@ -1,7 +1,7 @@
-using Hhs.Actors.Objects;
-using Hhs.Peer.Sessions;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>The settings of a <see cref="RunningPeer"/> that differ between a folder and a browser.</summary>
 /// <param name="Environment">The environment, before the app's settings are added.</param>

@@ -2,10 +2,10 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Peer;
 
 /// <summary>Reports the sync with relays and other peers in the same form as the sync with a server. An instance serves one stream.</summary>
 internal sealed class RelaySyncStates(LoopPeer peer)

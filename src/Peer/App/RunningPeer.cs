@@ -1,6 +1,8 @@
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Peer.Sessions;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Starts and stops the parts of an <see cref="HhsPeer"/> that need an open store: the event loop's peer, and the server's client.</summary>
 internal sealed class RunningPeer

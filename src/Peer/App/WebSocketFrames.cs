@@ -1,8 +1,8 @@
 using System.Net.WebSockets;
 using System.Text;
-using Hhs.Peer.Sessions;
+using Hhs.Loop;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Adapts a .NET <see cref="WebSocket"/> to <see cref="IFrameTransport"/>.</summary>
 internal sealed class WebSocketFrames(WebSocket socket, int unsentBytesMax = WebSocketFrames.UnsentBytesMax) : IFrameTransport

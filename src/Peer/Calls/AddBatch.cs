@@ -1,8 +1,9 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Loop;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Runs consecutive <c>map.add</c> calls that a page has sent as one message (add-batch.js). Small items share log entries.</summary>
 /// <remarks>

@@ -2,10 +2,11 @@ using System.Buffers;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model.Types.Attachments;
-using static Hhs.Peer.Calls.PageCall;
+using Hhs.Loop;
+using Hhs.Replicas;
+using static Hhs.Peer.PageCall;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Handles the calls that a web page's JavaScript makes for attachments.</summary>
 /// <remarks>

@@ -1,10 +1,9 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>The JSON arguments of one call from a page, with typed accessors.</summary>
 /// <remarks>The accessors throw <see cref="HhsException"/> if an argument is missing or invalid.</remarks>

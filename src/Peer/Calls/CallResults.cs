@@ -1,6 +1,6 @@
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Converts the results of a web page's calls into <c>Literal</c> values, which the page's JavaScript receives as JSON.</summary>
 internal static class CallResults

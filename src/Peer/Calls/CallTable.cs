@@ -1,8 +1,8 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Dispatches each call from a web page's JavaScript to the handler with that name.</summary>
 internal static class CallTable

@@ -1,12 +1,11 @@
 using System.Text;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Settling;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Reads and writes the text in which arguments, results and errors travel between a page's JavaScript and its peer.</summary>
 internal static class CallText

@@ -1,4 +1,4 @@
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>The options of a page's creating calls. JavaScript has no compiler that would find a misspelled or wrongly typed one.</summary>
 internal static class CreateOptionTable

@@ -1,10 +1,10 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Parses a page's request for a new object.</summary>
 /// <remarks>An option that does not apply causes a warning. It is refused if the object would lack a protection that the option asks for.</remarks>

@@ -1,10 +1,12 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Peer.Login;
-using static Hhs.Peer.Calls.PageCall;
+using Hhs.Login;
+using Hhs.Loop;
+using Hhs.Replicas;
+using static Hhs.Peer.PageCall;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Handles the calls of <c>hhs.maps</c>, which reads all kept maps of a family together. Source: docs/server/many-collections.md.</summary>
 internal static class FamilyCalls

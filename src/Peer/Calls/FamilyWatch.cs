@@ -2,10 +2,11 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Peer.Login;
+using Hhs.Login;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>News from one map of a family. <c>Items</c> is null if the map has left the device. <c>IsFirst</c> replaces all earlier news of it.</summary>
 internal sealed record MapUpdate(string Name, IReadOnlyList<StoredItem>? Items, bool IsFirst);

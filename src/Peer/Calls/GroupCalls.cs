@@ -1,13 +1,10 @@
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
 using Hhs.Groups;
-using Hhs.Model.Types.Ruled;
-using static Hhs.Peer.Calls.PageCall;
+using Hhs.Replicas;
+using static Hhs.Peer.PageCall;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Handles the calls of a page that only a group has. <see cref="GroupRuleCalls"/> has those of its rules.</summary>
 internal static class GroupCalls

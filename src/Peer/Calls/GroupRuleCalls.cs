@@ -1,12 +1,10 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
-using static Hhs.Peer.Calls.PageCall;
+using Hhs.Replicas;
+using static Hhs.Peer.PageCall;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Handles the calls of a page that concern the rules of a group. <see cref="SpaceCalls"/> and <see cref="MapCalls"/> have the others.</summary>
 internal static class GroupRuleCalls

@@ -1,9 +1,9 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using static Hhs.Peer.Calls.PageCall;
+using Hhs.Replicas;
+using static Hhs.Peer.PageCall;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>
 /// Handles the calls that a web page makes to read an object's history and the authors of changes. Times are milliseconds since 1970.

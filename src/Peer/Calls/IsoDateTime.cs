@@ -1,4 +1,4 @@
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Parses the ISO 8601 dates and times that System.Text.Json reads. The parsers of .NET would add to each page's download.</summary>
 /// <remarks>Format: <c>yyyy-MM-dd</c>, optionally followed by <c>THH:mm</c>, seconds, a fraction, and <c>Z</c> or an offset.</remarks>

@@ -1,11 +1,11 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Replay;
-using Hhs.Peer.Login;
-using Hhs.Protocols.Login;
-using static Hhs.Peer.Calls.PageCall;
+using Hhs.Login;
+using Hhs.Loop;
+using Hhs.Replicas;
+using static Hhs.Peer.PageCall;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Handles the calls that a web page makes for the login at an app's server. Source: docs/server/login.md.</summary>
 internal static class LoginCalls

@@ -4,9 +4,10 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
-using static Hhs.Peer.Calls.PageCall;
+using Hhs.Replicas;
+using static Hhs.Peer.PageCall;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>
 /// Handles the calls that a web page makes on maps of items.

@@ -1,8 +1,8 @@
 using Hhs.Actors.Node;
-using Hhs.Model.Types.Sealed;
-using static Hhs.Peer.Calls.PageCall;
+using Hhs.Replicas;
+using static Hhs.Peer.PageCall;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Handles the calls that a web page makes to manage the members of private (end-to-end encrypted) objects.</summary>
 internal static class MemberCalls

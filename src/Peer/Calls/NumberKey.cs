@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Encodes the text of a number as a sort key, without rounding. So one encoding serves <c>decimal</c>, <c>long</c> and <c>double</c>.</summary>
 /// <remarks>The key has the sign, the position of the decimal point, and the digits without zeros at either end. So 1.10, 1.1 and 11e-1 are equal.</remarks>

@@ -1,8 +1,8 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using static Hhs.Peer.Calls.PageCall;
+using static Hhs.Peer.PageCall;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>
 /// Handles the calls from a web page that work on objects of every data type, such as reading the status, the value, the log or the conflicts.

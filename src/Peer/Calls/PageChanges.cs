@@ -1,15 +1,15 @@
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Loop;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Converts the changes of an object into the JSON that a page's listener receives.</summary>
 internal static class PageChanges

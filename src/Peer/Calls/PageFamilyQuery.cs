@@ -1,7 +1,8 @@
 using Hhs.Actors.Collections;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>A page's query across maps. Each map answers from its own index, and this class merges the answers.</summary>
 /// <remarks>Ties are ordered by the map's name, and then by key. The argument <c>afterName</c> names the map of the query's <c>after</c>.</remarks>

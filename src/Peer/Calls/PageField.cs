@@ -1,6 +1,6 @@
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>A property in a page's query that the server has described, or whose kind the page has declared. It is read as C# reads it.</summary>
 /// <param name="steps">The path from the item to the property.</param>

@@ -1,8 +1,8 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Converts the items of a map between their stored form and the JSON of a page.</summary>
 /// <remarks>The argument <c>versionIn</c> names a property for the version of each item. That property is added to results, and is never stored.</remarks>

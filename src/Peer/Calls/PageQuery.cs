@@ -1,7 +1,7 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Parses a page's query, such as <c>{ where: { owner: 'ann', due: { $lt: '2027' } }, orderBy: { due: 'desc' }, skip: 20, take: 20 }</c>.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Finds the properties of a page's query in the server's schema, and in the argument <c>compareAs</c>.</summary>
 /// <remarks>Create it on the event loop. A declared kind wins over the server's. Source: docs/protocol/login.md.</remarks>

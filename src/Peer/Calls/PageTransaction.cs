@@ -1,7 +1,7 @@
-using Hhs.Actors.Collections;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Runs the call <c>map.transact</c>. Each of its <c>writes</c> has an <c>action</c>, and the arguments of the call with that name.</summary>
 internal static class PageTransaction

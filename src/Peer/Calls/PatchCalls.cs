@@ -1,6 +1,6 @@
-using static Hhs.Peer.Calls.PageCall;
+using static Hhs.Peer.PageCall;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Handles the calls that a web page makes to undo, revert or restore changes. Each call returns the ids of the log entries that it wrote.</summary>
 internal static class PatchCalls

@@ -1,14 +1,12 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Groups;
-using Hhs.Model.Types.Groups;
-using Hhs.Model.Types.Ruled;
+using Hhs.Loop;
 using Hhs.Peer.Sessions;
-using static Hhs.Peer.Calls.PageCall;
+using Hhs.Replicas;
+using static Hhs.Peer.PageCall;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Handles the calls from a web page that concern the peer as a whole: its named objects, invitations and connections.</summary>
 internal static class PeerCalls

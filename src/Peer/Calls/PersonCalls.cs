@@ -1,8 +1,8 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
-using static Hhs.Peer.Calls.PageCall;
+using Hhs.Replicas;
+using static Hhs.Peer.PageCall;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Handles the calls that a web page makes to manage the user's recovery phrase and devices.</summary>
 internal static class PersonCalls

@@ -1,10 +1,10 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
-using Hhs.Protocols.Presence;
-using static Hhs.Peer.Calls.PageCall;
+using Hhs.Protocols;
+using static Hhs.Peer.PageCall;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Handles the calls that a web page makes for presence, which shows who currently has an object open.</summary>
 /// <remarks>

@@ -2,8 +2,9 @@ using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Text;
 using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>A kind of values whose stored JSON does not sort as the values do in C#, such as decimals, times or the names of an enum.</summary>
 internal sealed class PropertyKind

@@ -1,6 +1,6 @@
 using Hhs.Actors.Node;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Applies index-based edits to the version of an object that a web page displays, so that newer changes do not shift the indices.</summary>
 /// <remarks>

@@ -2,11 +2,11 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
-using static Hhs.Peer.Calls.PageCall;
+using Hhs.Replicas;
+using static Hhs.Peer.PageCall;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>
 /// Handles the calls that a web page makes on a space, which is a set of objects that a transaction can change together.

@@ -1,7 +1,7 @@
-using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>
 /// Handles the calls that a web page makes to record and undo steps.

@@ -1,9 +1,9 @@
 using Hhs.Actors.Node;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
-using static Hhs.Peer.Calls.PageCall;
+using static Hhs.Peer.PageCall;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>Handles the calls that a text editor in a web page makes for edits and cursor positions.</summary>
 internal static class TextCalls

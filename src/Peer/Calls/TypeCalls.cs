@@ -1,8 +1,8 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using static Hhs.Peer.Calls.PageCall;
+using static Hhs.Peer.PageCall;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>
 /// Handles the calls that a web page makes on specific data types, such as sets, counters and texts.

@@ -1,6 +1,6 @@
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Calls;
+namespace Hhs.Peer;
 
 /// <summary>A property in a page's query whose kind is unknown. A string that can stand for a C# <c>decimal</c> or <c>long</c> counts as a number.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
-using Hhs.Peer.Store;
+using Hhs.Loop;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>The line of text that replaces the old store in <c>store.hhs</c>, so that earlier releases refuse the folder.</summary>
 /// <remarks>

@@ -1,8 +1,8 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Types.Attachments;
-using Hhs.Peer.Store;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Reads the store of an earlier release, without changing its files.</summary>
 internal sealed class OldStore : IDisposable

@@ -1,7 +1,7 @@
-using Hhs.Actors.Journal;
-using Hhs.Peer.Store;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Reports the damage of an old store, and keeps a copy of its file, before a migration erases it.</summary>
 internal sealed class OldStoreDamage(OldStore old, DeviceFiles files, Action<string> warn)

@@ -1,7 +1,7 @@
-using Hhs.Actors.Journal;
-using Hhs.Peer.Store;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Reads the device's key from the store of an earlier release, so that an app which asks for it need not wait for the migration.</summary>
 internal static class OldStoreKey

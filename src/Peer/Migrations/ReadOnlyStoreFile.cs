@@ -1,7 +1,7 @@
 using Hhs.Actors.Journal;
-using Hhs.Peer.Store;
+using Hhs.Loop;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Protects a file from the repairs that a <see cref="FileJournal"/> makes while reading. Those repairs then apply only in memory.</summary>
 /// <param name="file">The file, which stays open; null for a missing file.</param>

@@ -1,6 +1,8 @@
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Copies an old store into a new SQLite file, and verifies the copy byte for byte.</summary>
 /// <param name="old">The source.</param>

@@ -1,7 +1,8 @@
 using Hhs.Actors.Journal;
-using Hhs.Peer.Store;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Locks a device's folder, and migrates the store of an earlier release to SQLite.</summary>
 /// <remarks>

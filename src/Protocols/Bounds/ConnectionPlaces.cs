@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Tracker;
+namespace Hhs.Protocols;
 
 /// <summary>Limits the connections to a tracker (a server for finding peers), and chooses a connection to evict when the limit is reached.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Tracker;
+namespace Hhs.Protocols;
 
 /// <summary>Fixed-window rate limiter that allows each source a number of requests per window.</summary>
 /// <remarks>

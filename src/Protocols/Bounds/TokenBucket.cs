@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Bounds;
+namespace Hhs.Protocols;
 
 /// <summary>Token bucket whose tokens are time. Each operation costs some time, and the bucket refills as time passes.</summary>
 /// <remarks>The bucket never refuses an operation. An operation may overdraw it, and the caller must then wait until <see cref="NextAt"/>.</remarks>

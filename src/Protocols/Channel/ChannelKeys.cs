@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Channel;
+namespace Hhs.Protocols;
 
 /// <summary>The send key and the receive key for one end of a secure channel. Only a handshake creates them.</summary>
 internal sealed class ChannelKeys

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Hhs.Protocols.Channel;
+namespace Hhs.Protocols;
 
 /// <summary>Encrypted channel that uses the keys from a handshake to encrypt outgoing messages and decrypt incoming frames.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Hhs.Protocols.Handshake;
+namespace Hhs.Protocols;
 
 /// <summary>The encoding of handshake messages: <c>u32 count</c>, then per field <c>u32 length || bytes</c>, big-endian.</summary>
 /// <remarks>

@@ -1,6 +1,4 @@
-using Hhs.Protocols.Channel;
-
-namespace Hhs.Protocols.Handshake;
+namespace Hhs.Protocols;
 
 /// <summary>An action that a handshake asks its caller to perform. The caller performs the effects in the given order.</summary>
 internal closed record HandshakeEffect

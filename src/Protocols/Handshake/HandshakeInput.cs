@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Handshake;
+namespace Hhs.Protocols;
 
 /// <summary>An event that drives a handshake: a received message or a timeout.</summary>
 internal closed record HandshakeInput

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Handshake;
+namespace Hhs.Protocols;
 
 /// <summary>Size and time limits of the handshake. They are needed because the peer is not authenticated yet.</summary>
 internal static class HandshakeLimits

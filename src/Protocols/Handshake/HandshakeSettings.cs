@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Handshake;
+namespace Hhs.Protocols;
 
 /// <summary>The identity and the key agreements of this node, used both as initiator and as responder of a handshake.</summary>
 /// <param name="Own">The secret key of this node.</param>

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Handshake;
+namespace Hhs.Protocols;
 
 /// <summary>The state of a handshake. The caller stores it between steps and passes it back to the <see cref="IHandshake"/> that created it.</summary>
 internal closed record HandshakeState

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Handshake;
+namespace Hhs.Protocols;
 
 /// <summary>The result of one step of a handshake.</summary>
 /// <param name="Next">The state to pass to the next step.</param>

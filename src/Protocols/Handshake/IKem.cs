@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Protocols.Handshake;
+namespace Hhs.Protocols;
 
 /// <summary>A key encapsulation mechanism (KEM). One side publishes a public key, and the other side uses that key to send it a shared secret.</summary>
 /// <remarks>Invalid data from the peer never causes an exception. Source: docs/protocol/handshake.md#key-agreement.</remarks>

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Protocols.Handshake;
+namespace Hhs.Protocols;
 
 /// <summary>The second field of handshake message 3: the initiator's public key and signature, encrypted with a new key and a zero nonce.</summary>
 /// <remarks>Source: docs/protocol/handshake.md#messages.</remarks>

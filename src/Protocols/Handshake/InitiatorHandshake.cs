@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Handshake;
+namespace Hhs.Protocols;
 
 /// <summary>The handshake of the side that dialled. It reveals its own identity only after it has authenticated the responder.</summary>
 /// <param name="settings">The identity and key agreements of this node.</param>

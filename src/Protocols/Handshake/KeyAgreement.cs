@@ -1,8 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
-using Hhs.Protocols.Channel;
 
-namespace Hhs.Protocols.Handshake;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// A key agreement that handshake message 1 can offer by name. It defines the KEM, the key derivation labels and the strictness of parsing.

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Handshake;
+namespace Hhs.Protocols;
 
 /// <summary>Verifies that a peer owns the public key in handshake message 2 or 3, by checking its signature of the transcript.</summary>
 /// <remarks>

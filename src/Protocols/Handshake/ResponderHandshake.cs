@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Handshake;
+namespace Hhs.Protocols;
 
 /// <summary>The handshake of the side that accepted the connection. It proves its own identity first, and then authenticates the initiator.</summary>
 /// <param name="settings">The identity and key agreements of this node.</param>

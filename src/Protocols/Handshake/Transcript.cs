@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace Hhs.Protocols.Handshake;
+namespace Hhs.Protocols;
 
 /// <summary>The running hash of the handshake messages, which both sides sign. Source: docs/protocol/handshake.md#transcript.</summary>
 internal static class Transcript

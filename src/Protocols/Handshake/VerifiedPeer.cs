@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Handshake;
+namespace Hhs.Protocols;
 
 /// <summary>An authenticated peer, which has proved in this connection's handshake that it owns a key. Only a handshake creates one.</summary>
 internal sealed class VerifiedPeer

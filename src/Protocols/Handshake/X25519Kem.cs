@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 
-namespace Hhs.Protocols.Handshake;
+namespace Hhs.Protocols;
 
 /// <summary>X25519 with HKDF-SHA256, the classical (not post-quantum) KEM of the TypeScript version.</summary>
 /// <remarks>

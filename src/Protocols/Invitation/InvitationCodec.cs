@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 
-namespace Hhs.Protocols.Invitation;
+namespace Hhs.Protocols;
 
 /// <summary>The binary format of an invitation. <see cref="InvitationUri"/> and <see cref="InvitationWords"/> turn these bytes into text.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 
-namespace Hhs.Protocols.Invitation;
+namespace Hhs.Protocols;
 
 /// <summary>Parser of the bytes between an invitation's version and its checksum. Its methods return null if the data ends too early.</summary>
 internal ref struct InvitationReader(ReadOnlySpan<byte> rest)

@@ -1,6 +1,6 @@
 using System.Buffers.Text;
 
-namespace Hhs.Protocols.Invitation;
+namespace Hhs.Protocols;
 
 /// <summary>The URI form of an invitation: <c>hhs:</c> followed by its bytes in URL-safe Base64 (RFC 4648 section 5), without padding.</summary>
 internal static class InvitationUri

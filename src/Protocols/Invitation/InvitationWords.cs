@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Invitation;
+namespace Hhs.Protocols;
 
 /// <summary>The word form of an invitation, which can be read aloud and typed. Two words encode three bytes.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Protocols.Invitation;
+namespace Hhs.Protocols;
 
 /// <summary>An address in an invitation, in canonical form, such as <c>wss://node.example:443/hhs</c>.</summary>
 /// <remarks>It is printable ASCII: the scheme <c>ws</c>, <c>wss</c> or <c>tcp</c>, a host, a port above zero, and an optional path and query.</remarks>

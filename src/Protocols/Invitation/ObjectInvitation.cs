@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Invitation;
+namespace Hhs.Protocols;
 
 /// <summary>An invitation to an object: the object's id, and the peers and trackers through which to fetch the object.</summary>
 /// <remarks>

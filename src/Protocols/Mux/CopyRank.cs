@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Mux;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// How far other nodes may rely on a node's copies of attachments.

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Mux;
+namespace Hhs.Protocols;
 
 /// <summary>The state of a topic negotiation. <see cref="ITopicNegotiation"/> returns each state, and the caller stores it.</summary>
 internal closed record NegotiationState

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Mux;
+namespace Hhs.Protocols;
 
 /// <summary>Topic negotiation for the side that dialled. It requests one topic, and the next frame must accept or reject that topic.</summary>
 /// <param name="topic">The topic to request.</param>

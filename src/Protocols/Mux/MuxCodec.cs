@@ -1,11 +1,9 @@
 using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Text;
-using Hhs.Model.Packing;
-using Hhs.Protocols.Pool;
 using Hhs.Protocols.Relay;
 
-namespace Hhs.Protocols.Mux;
+namespace Hhs.Protocols;
 
 /// <summary>Encodes and decodes <see cref="MuxFrame"/> values, which multiplex topics over one connection.</summary>
 /// <remarks>

@@ -1,7 +1,6 @@
-using Hhs.Protocols.Pool;
 using Hhs.Protocols.Relay;
 
-namespace Hhs.Protocols.Mux;
+namespace Hhs.Protocols;
 
 /// <summary>One message inside the secure channel: either data of a topic, or a control frame.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Mux;
+namespace Hhs.Protocols;
 
 /// <summary>Timeouts for the negotiation of a connection's first topic.</summary>
 internal static class NegotiationLimits

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Mux;
+namespace Hhs.Protocols;
 
 /// <summary>Topic negotiation for the side that accepted the connection. It waits for one topic request, and asks its caller to decide.</summary>
 internal sealed class ResponderNegotiation : ITopicNegotiation

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Pool;
+namespace Hhs.Protocols;
 
 /// <summary>An authenticated connection in a <see cref="ConnectionPool"/>.</summary>
 /// <param name="Peer">The id of the connection.</param>

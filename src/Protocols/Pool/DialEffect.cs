@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Pool;
+namespace Hhs.Protocols;
 
 /// <summary>An action that a <see cref="Dialler"/> asks its driver to perform.</summary>
 internal closed record DialEffect

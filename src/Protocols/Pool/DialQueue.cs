@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Pool;
+namespace Hhs.Protocols;
 
 /// <summary>First-in, first-out queue that limits the number of concurrent dials and the number of dials started per second.</summary>
 /// <typeparam name="T">The type of a dial's target. Each target is in the queue at most once.</typeparam>

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Pool;
+namespace Hhs.Protocols;
 
 /// <summary>Limits and back-off times of a <see cref="Dialler"/>. The settings in <c>hhs.mesh</c> have the same names and meanings.</summary>
 internal sealed record DialSettings(TimeSpan RedialMin, TimeSpan RedialMax, int DialsMax, int DialsPerSecondMax, int SessionsPerKeyMax)

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Pool;
+namespace Hhs.Protocols;
 
 /// <summary>An address to dial, and the key id that the peer at that address must prove.</summary>
 internal readonly record struct Destination(KeyId KeyId, Uri Endpoint);

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Pool;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// Connection manager of a node or web page. It decides which addresses to dial and when, which sessions to keep, and which topics (object

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Pool;
+namespace Hhs.Protocols;
 
 /// <summary>Keep-alive of a connection. It detects whether an idle connection is dead, and measures the round-trip time.</summary>
 /// <remarks>

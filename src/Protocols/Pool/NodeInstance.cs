@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Hhs.Protocols.Pool;
+namespace Hhs.Protocols;
 
 /// <summary>Instance id of a running node: 16 random bytes generated at startup. It distinguishes devices that share a key.</summary>
 /// <param name="High">The first 8 bytes, big-endian.</param>

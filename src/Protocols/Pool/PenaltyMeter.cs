@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Pool;
+namespace Hhs.Protocols;
 
 /// <summary>Leaky bucket that counts a peer's penalty points. The points expire over time.</summary>
 /// <param name="max">The number of points at which the limit is reached.</param>

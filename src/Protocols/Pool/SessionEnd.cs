@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Pool;
+namespace Hhs.Protocols;
 
 /// <summary>The facts about a closed session that determine when to redial.</summary>
 /// <param name="Why">The reason why this node closed the session, or null if the peer closed it.</param>

@@ -1,6 +1,6 @@
 using Hhs.Actors.Mesh;
 
-namespace Hhs.Protocols.Session;
+namespace Hhs.Protocols;
 
 /// <summary>Schedules early retries of sync requests for topics (object ids) that were recently opened or changed on this node.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Session;
+namespace Hhs.Protocols;
 
 /// <summary>The whole log of a small object, ready to be sent to a device that has none of it.</summary>
 /// <param name="Heads">The heads of the log.</param>

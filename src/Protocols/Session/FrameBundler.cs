@@ -1,7 +1,4 @@
-using Hhs.Protocols.Channel;
-using Hhs.Protocols.Mux;
-
-namespace Hhs.Protocols.Session;
+namespace Hhs.Protocols;
 
 /// <summary>Collects the outgoing frames of a session that are ready at the same moment, so that they are encrypted and sent as one.</summary>
 /// <remarks>Each array ends with <see cref="SecureChannel.Overhead"/> spare bytes. Source: docs/protocol/topics.md#bundles.</remarks>

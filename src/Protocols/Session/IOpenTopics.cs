@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Session;
+namespace Hhs.Protocols;
 
 /// <summary>The topics (object ids) on this node that the peer of one session is allowed to sync.</summary>
 internal interface IOpenTopics

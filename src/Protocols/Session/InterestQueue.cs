@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Session;
+namespace Hhs.Protocols;
 
 /// <summary>Queue of the topics to request from a peer. It limits the number of unanswered requests.</summary>
 /// <remarks>

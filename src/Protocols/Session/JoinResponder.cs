@@ -1,6 +1,4 @@
-using Hhs.Protocols.Mux;
-
-namespace Hhs.Protocols.Session;
+namespace Hhs.Protocols;
 
 /// <summary>Answers the join frames of a logged-in device. A device without a copy gets a small object's whole log, straight from the store.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-using Hhs.Protocols.Pool;
+using Hhs.Protocols;
 
 namespace Hhs.Actors.Mesh;
 

@@ -1,6 +1,4 @@
-using Hhs.Protocols.Mux;
-
-namespace Hhs.Protocols.Session;
+namespace Hhs.Protocols;
 
 /// <summary>A connected peer that supports attachments, with the data needed to choose the best peer to download from.</summary>
 /// <param name="Key">The peer's key.</param>

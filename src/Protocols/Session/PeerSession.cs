@@ -1,14 +1,8 @@
 using System.Diagnostics;
 using Hhs.Actors.Mesh;
-using Hhs.Protocols.Channel;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.PeerExchange;
-using Hhs.Protocols.Pool;
-using Hhs.Protocols.Presence;
 using Hhs.Protocols.Relay;
 
-namespace Hhs.Protocols.Session;
+namespace Hhs.Protocols;
 
 /// <summary>State machine for one connection to a peer, from the handshake until it closes. It carries the topics of many objects.</summary>
 /// <remarks>

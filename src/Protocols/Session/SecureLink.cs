@@ -1,9 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Protocols.Channel;
-using Hhs.Protocols.Handshake;
 
-namespace Hhs.Protocols.Session;
+namespace Hhs.Protocols;
 
 /// <summary>State machine for an encrypted, authenticated connection. It runs the handshake, and then encrypts and decrypts whole messages.</summary>
 /// <remarks>

@@ -1,9 +1,6 @@
-using Hhs.Protocols.PeerExchange;
-using Hhs.Protocols.Pool;
-using Hhs.Protocols.Presence;
 using Hhs.Protocols.Relay;
 
-namespace Hhs.Protocols.Session;
+namespace Hhs.Protocols;
 
 /// <summary>An action that a session asks its caller to carry out.</summary>
 internal closed record SessionEffect

@@ -1,8 +1,7 @@
 using Hhs.Actors.Mesh;
-using Hhs.Protocols.Mux;
 using Hhs.Protocols.Relay;
 
-namespace Hhs.Protocols.Session;
+namespace Hhs.Protocols;
 
 /// <summary>Tracks the topics (object ids) of one session: which topics each side has requested, and which are joined, that is, being synced.</summary>
 /// <remarks>

@@ -1,7 +1,4 @@
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Wire;
-
-namespace Hhs.Protocols.Session;
+namespace Hhs.Protocols;
 
 /// <summary>Tracks the attachments that are being requested or synced in one session.</summary>
 /// <remarks>

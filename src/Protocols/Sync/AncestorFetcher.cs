@@ -1,6 +1,4 @@
-using Hhs.Protocols.Wire;
-
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Downloads the headers below given entries, newest first, so that the object can learn which entries are their ancestors.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Collections;
 
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>A set with a fixed capacity. When the set is full, adding a value evicts the oldest value.</summary>
 internal sealed class BoundedSet<T>(int countMax) : IEnumerable<T> where T : notnull

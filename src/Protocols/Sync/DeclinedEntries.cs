@@ -1,4 +1,6 @@
-namespace Hhs.Protocols.Sync;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Protocols;
 
 /// <summary>The valid entries of one peer that the object has not taken, with their successors. The peer is not asked for them for a while.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Protocols.Sync;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Protocols;
 
 /// <summary>Cache of deferred entries. An entry is deferred if its validation needs missing entries of another object, such as its permissions.</summary>
 /// <remarks>

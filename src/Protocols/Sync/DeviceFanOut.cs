@@ -1,6 +1,4 @@
-using Hhs.Protocols.Wire;
-
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>On an app's server, pushes an object's new entries to the logged-in devices.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Protocols.Sync;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Protocols;
 
 /// <summary>On an app's server, chooses the logged-in devices from which <see cref="Fetcher"/> may request entries.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>On an app's server, keeps a device's first writes for a moment, until the grant that came with them is stored in the permissions.</summary>
 /// <remarks>

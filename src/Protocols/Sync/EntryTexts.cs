@@ -1,6 +1,4 @@
-using Hhs.Protocols.Wire;
-
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Reads entries from the local replica in the form in which they are sent to peers.</summary>
 internal static class EntryTexts

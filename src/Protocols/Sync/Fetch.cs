@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>A request that this node has sent to a peer, and whose response is not complete yet.</summary>
 internal abstract class Fetch(SyncPeer peer, string requestId, TimeSpan now)

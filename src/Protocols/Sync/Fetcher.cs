@@ -1,6 +1,6 @@
-using Hhs.Protocols.Wire;
+using Hhs.Protocols.Sync;
 
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Downloads the entries of one object that peers have announced and the local replica lacks.</summary>
 /// <remarks>

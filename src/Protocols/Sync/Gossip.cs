@@ -1,6 +1,6 @@
-using Hhs.Protocols.Wire;
+using Hhs.Protocols.Sync;
 
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Exchanges frontiers with peers: announces the heads of the local replica, pushes small changes, and records the heads of each peer.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
-using Hhs.Protocols.Wire;
+using Hhs.Protocols.Sync;
 
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Requests the missing history between a peer's announced heads and the local replica, either as headers or as complete entries.</summary>
 /// <remarks>

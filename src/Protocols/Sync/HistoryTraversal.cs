@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Traversals of a replica's history from newer to older entries. They return the entries' indices.</summary>
 internal static class HistoryTraversal

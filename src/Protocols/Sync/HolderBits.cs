@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Assigns a bit to each peer, so that the set of peers that have an entry fits into one <c>ulong</c>.</summary>
 /// <remarks>There are 64 bits. A further peer is not asked for entries until a bit is free.</remarks>

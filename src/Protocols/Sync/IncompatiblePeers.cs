@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// Back-off, by key id, for peers that cannot sync an object with this node, because they follow the rules of another release of the

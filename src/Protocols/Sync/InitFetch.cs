@@ -1,7 +1,4 @@
-using Hhs.Protocols.Parts;
-using Hhs.Protocols.Wire;
-
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>State machine that downloads an object's create entry by its id. It asks the peers of the topic until one sends the entry.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
-using Hhs.Protocols.Wire;
+using Hhs.Protocols.Sync;
 
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// Base class for the state that the parts of a sync state machine share: the time of the current input, the timers, and the collected effects.

@@ -1,6 +1,4 @@
-using Hhs.Protocols.Wire;
-
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Syncs one object, starting from only its id. It downloads the create entry, and then hands the peers to the object's sync machine.</summary>
 /// <remarks>

@@ -1,6 +1,4 @@
-using Hhs.Protocols.Wire;
-
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Requests the payloads of pending entries from all peers that have them, oldest first.</summary>
 /// <remarks>A faster peer gets larger requests. If a peer is late, its payloads are requested from another peer.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>The role of a peer. An app's server and its logged-in devices form a star, which needs neither slots nor a gossip tree.</summary>
 internal enum PeerRole

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Bookkeeping for the partly downloaded entries whose headers came from one peer. It can outlive the peer's connection.</summary>
 internal sealed class PeerShare(PeerId peer)

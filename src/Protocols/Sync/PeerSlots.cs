@@ -1,5 +1,7 @@
+using Hhs.Protocols.Sync;
 
-namespace Hhs.Protocols.Sync;
+
+namespace Hhs.Protocols;
 
 /// <summary>
 /// Limits how many peers without a login sync one object at a time. Each of them holds one of <see cref="SyncSettings.PeersMax"/> slots.

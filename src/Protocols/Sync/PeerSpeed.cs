@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Estimates a peer's throughput as a moving average, and derives the size of requests from it.</summary>
 internal sealed class PeerSpeed

@@ -1,4 +1,6 @@
-namespace Hhs.Protocols.Sync;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Protocols;
 
 /// <summary>Penalty points for each kind of misbehaviour. A peer that reaches <see cref="SyncSettings.ChargeMax"/> is ignored.</summary>
 internal static class Penalties

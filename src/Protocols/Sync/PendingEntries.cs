@@ -1,4 +1,6 @@
-namespace Hhs.Protocols.Sync;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Protocols;
 
 /// <summary>Buffer of incoming entries whose headers have arrived. Each waits for its payload, its predecessors and validation by the object.</summary>
 /// <remarks>

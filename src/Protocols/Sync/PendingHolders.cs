@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Tracks which peers have each pending entry. A peer that has an entry also has all of its predecessors.</summary>
 /// <param name="entries">The pending entries by hash.</param>

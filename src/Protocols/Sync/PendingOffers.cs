@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// Queue of downloaded entries that are ready to be validated. An entry is queued once each of its predecessors is in the replica or has been queued.

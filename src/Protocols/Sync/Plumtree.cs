@@ -1,6 +1,6 @@
-using Hhs.Protocols.Wire;
+using Hhs.Protocols.Sync;
 
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Decides which peers are notified of new entries at once, and which only after a delay, by the Plumtree gossip algorithm.</summary>
 /// <remarks>

@@ -1,6 +1,4 @@
-using Hhs.Protocols.Wire;
-
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Builds the message that pushes new entries, with the resulting frontier, to an Hhs.Actors peer.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>A response that is being sent to a peer. It refers to entries by their indices in the replica.</summary>
 internal abstract class Response(string requestId)

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// Remembers how much useless work each departed peer may still cause (its wasted-work budget), so that a peer cannot reset that limit by reconnecting.

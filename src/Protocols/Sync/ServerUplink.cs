@@ -1,6 +1,4 @@
-using Hhs.Protocols.Bounds;
-
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>On a logged-in device, sends an object's new entries to the app's server, and confirms the server's entries.</summary>
 /// <remarks>

@@ -1,6 +1,4 @@
-using Hhs.Protocols.Wire;
-
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Announces a long history to one peer in portions, called stages, so that the peer never requests more than it can buffer.</summary>
 /// <remarks>

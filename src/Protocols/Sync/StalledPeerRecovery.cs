@@ -1,6 +1,4 @@
-using Hhs.Protocols.Wire;
-
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Recovers TypeScript peers that have stalled before they downloaded all announced entries.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>The state of the recovery of one stalled TypeScript peer. See <see cref="StalledPeerRecovery"/>.</summary>
 internal sealed class StalledPeerState

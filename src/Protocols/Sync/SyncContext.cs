@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols.Sync;
 
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// The state that the parts of <see cref="TopicSync"/> share: the replica, the peers, the time of the current input, and the collected effects.

@@ -1,8 +1,4 @@
-using Hhs.Model.Parts;
-using Hhs.Model.States;
-using Hhs.Protocols.Parts;
-
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>An action that a sync state machine asks its caller to carry out. The caller must keep the order of the effects.</summary>
 internal closed record SyncEffect

@@ -1,6 +1,4 @@
-using Hhs.Protocols.Parts;
-
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>An event for a sync state machine to process.</summary>
 /// <param name="Now">The time since any fixed start. It must never decrease from one input to the next.</param>

@@ -1,7 +1,6 @@
-using Hhs.Protocols.Parts;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols.Sync;
 
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// A peer's track record for one object, such as its penalty points and back-off.

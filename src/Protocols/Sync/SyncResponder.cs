@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols.Sync;
 
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Answers the requests of peers for one object. Each peer gets one response at a time, as fast as its connection drains.</summary>
 /// <remarks>Source: docs/protocol/sync-messages.md#headers, and for TypeScript peers docs/protocol/original.md#walks-and-payloads.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Identifies a timer of a sync state machine by its purpose and, if it applies to one peer, by that peer.</summary>
 internal readonly record struct SyncTimer(SyncTimerKind Kind, PeerId? Peer = null);

@@ -1,8 +1,7 @@
 using System.Diagnostics;
-using Hhs.Protocols.Parts;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols.Sync;
 
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>State machine that syncs one object with all its peers: it announces heads, downloads missing entries, and answers requests.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Keeps the counts of unsent messages while peers leave an object and join it again on the same connection.</summary>
 /// <remarks>Without it, a peer that reads nothing would get a new send limit each time it joins.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Counts the messages to a peer that have not been written to its socket yet.</summary>
 /// <param name="Bytes">The total length of the messages.</param>

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// Memory limit for downloaded entries that cannot be validated yet, shared by all objects of a node. It is thread-safe, because objects sync concurrently.

@@ -1,6 +1,4 @@
-using Hhs.Protocols.Bounds;
-
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>Rate limit for the useless work that one peer can cause on this node. It allows a tenth of a CPU core.</summary>
 /// <remarks>

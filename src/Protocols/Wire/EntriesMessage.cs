@@ -1,8 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.Packing;
-using Hhs.Model.Types.Attachments;
 
-namespace Hhs.Protocols.Wire;
+namespace Hhs.Protocols;
 
 /// <summary>Binary message of packed entries, each after its predecessors. Hashes and headers are omitted, because the receiver computes them.</summary>
 /// <remarks>

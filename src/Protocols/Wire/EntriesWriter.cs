@@ -1,6 +1,4 @@
-using Hhs.Model.Packing;
-
-namespace Hhs.Protocols.Wire;
+namespace Hhs.Protocols;
 
 /// <summary>An entry prepared for sending: its hash, its predecessors, and its payload as JSON text.</summary>
 internal readonly record struct EntryText(ContentHash Name, Position Prev, ReadOnlyMemory<byte> Json)

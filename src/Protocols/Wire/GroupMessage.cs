@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Wire;
+namespace Hhs.Protocols;
 
 /// <summary>The messages that a group sends on its topic, beside the sync messages. Source: docs/protocol/topics.md#groups.</summary>
 internal static class GroupMessage

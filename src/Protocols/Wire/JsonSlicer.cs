@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Hhs.Protocols.Wire;
+namespace Hhs.Protocols;
 
 /// <summary>Splits one JSON object or array into its members, without parsing them.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Protocols.Wire;
+namespace Hhs.Protocols;
 
 /// <summary>A message of the sync protocol, encoded as one JSON object in UTF-8.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 
-namespace Hhs.Protocols.Wire;
+namespace Hhs.Protocols;
 
 /// <summary>Parser for sync messages. It splits the JSON object into fields, and then parses only the fields that the message type needs.</summary>
 internal ref struct SyncMessageReader

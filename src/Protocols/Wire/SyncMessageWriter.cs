@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 
-namespace Hhs.Protocols.Wire;
+namespace Hhs.Protocols;
 
 /// <summary>Writer for sync messages. Like the TypeScript version, it writes no white space, and it uses the same field order.</summary>
 internal static class SyncMessageWriter

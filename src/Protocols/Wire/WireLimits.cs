@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Wire;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// Limits for sync messages. A message above a limit is refused with <see cref="Model.RejectCode.OverLimit"/>, and its sender is penalized.

@@ -1,8 +1,5 @@
-using Hhs.Actors.Configuration;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
-using Hhs.Model.Types.Attachments;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Attachments;
 

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Journal;
+namespace Hhs.Replicas;
 
 /// <summary>The paths of the files in a device's folder, which is the folder of an app's <c>HhsPeer</c>.</summary>
 internal sealed class DeviceFiles(string folder)

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Replicas;
 
 /// <summary>Flushes files to disk. Use it instead of <see cref="FileStream.Flush(bool)"/>.</summary>
 /// <remarks>.NET 10.0.12 to 10.0.14 ignore a failed fsync on Linux, so this class calls the C library there.</remarks>

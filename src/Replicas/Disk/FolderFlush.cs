@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Replicas;
 
 /// <summary>Flushes folders to disk. On Unix, a power cut can lose a new file, even a flushed one, until its folder is flushed too.</summary>
 /// <remarks>.NET cannot open a folder, so this class calls the C library. Windows needs no such flush.</remarks>

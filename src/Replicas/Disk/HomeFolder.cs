@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Configuration;
+namespace Hhs.Replicas;
 
 /// <summary>Expands <c>~</c> to the home folder in paths that no shell has expanded, such as those in a configuration file or environment variable.</summary>
 internal static class HomeFolder

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Replicas;
 
 /// <summary>The file that stores the second half of the user's recovery phrase, separately from the database. Only the file's owner may read it.</summary>
 /// <param name="path">The file's path.</param>

@@ -2,7 +2,7 @@ using System.Runtime.Versioning;
 using System.Security.AccessControl;
 using System.Security.Principal;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Replicas;
 
 /// <summary>Files and folders that other users cannot access. On Windows, the system and administrators keep their access.</summary>
 /// <remarks>The permissions are set at creation, because another user could open a file before it is restricted.</remarks>

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Replicas;
 
 /// <summary>Temporary files, which get their final name only when they are complete.</summary>
 internal static class TempFiles

@@ -1,10 +1,7 @@
 using System.Security.Cryptography;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model.Types.Attachments;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>The temporary copy of a stream that cannot seek, such as an upload. An attachment's content is read twice.</summary>
 internal abstract class UploadSpool : IDisposable

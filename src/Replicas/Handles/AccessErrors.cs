@@ -1,6 +1,6 @@
-using Hhs.Actors.Objects;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Tells apart the two reasons why a device cannot read a private object. The first needs a manager, and the second only time.</summary>
 /// <remarks>The object itself answers <see cref="LocalObject.NoReadAccess"/> for both.</remarks>

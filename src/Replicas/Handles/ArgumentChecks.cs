@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Argument checks of public calls. They run on the caller's thread, before anything is sent to an object.</summary>
 internal static class ArgumentChecks

@@ -1,6 +1,7 @@
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Runs an app's call that uses the node or peer in several steps. This class runs it directly.</summary>
 /// <remarks>In a browser, tabs take turns with one store, and each turn has a new peer. A derived class keeps the steps of a call in one turn.</remarks>

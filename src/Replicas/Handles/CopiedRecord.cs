@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Selects the fields that an <see cref="ObjectCopy"/> takes from a record. If the record stores a map, outdated values are left out.</summary>
 /// <remarks>

@@ -1,5 +1,4 @@
 using System.Numerics;
-using System.Runtime.InteropServices;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Counter;
 
@@ -18,7 +17,8 @@ public sealed class CounterHandle(ObjectHandle handle) : TypedHandle<CounterDelt
     /// <summary>Returns the exact sum of all increments.</summary>
     /// <param name="at">An earlier version to read; null for the latest local version.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    public async Task<BigInteger> ValueAsync(Position? at = null, CancellationToken cancel = default) => (await ViewAsync(at, cancel).ConfigureAwait(false)).Total;
+    public async Task<BigInteger> ValueAsync(Position? at = null, CancellationToken cancel = default) =>
+        (await ViewAsync(at, cancel).ConfigureAwait(false)).Total;
 
     /// <summary>
     /// Returns the sum of each author's increments, by key id.

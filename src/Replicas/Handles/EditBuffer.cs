@@ -1,8 +1,9 @@
 using System.Diagnostics;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Sequence;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// The edit buffer behind <see cref="TextTyping"/> and <see cref="SequenceTyping"/>. It queues edits, and writes adjacent edits as one batch.

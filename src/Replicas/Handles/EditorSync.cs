@@ -1,7 +1,7 @@
-using Hhs.Actors.Objects;
+using Hhs.Actors.Node;
 using Hhs.Model.Types.Text;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Syncs a text editor with a replicated text. It writes the user's edits based on the version that the editor shows, and returns the

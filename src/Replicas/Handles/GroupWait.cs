@@ -1,8 +1,7 @@
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Groups;
-using Hhs.Model.Types.Ruled;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Waits for the outcome of one command about a group's members. The group keeps the request, also if the wait ends early.</summary>
 /// <remarks>It polls, because a request that stays open would hold up a node's shutdown, and a browser's other tabs.</remarks>

@@ -1,8 +1,8 @@
-using Hhs.Actors.LocalDevice;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Protocols.Relay;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>The node or peer that runs the objects behind handles. Its methods report errors as <see cref="HhsException"/>.</summary>
 internal interface IObjectHost : IPresenceHost

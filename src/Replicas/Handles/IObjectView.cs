@@ -1,6 +1,7 @@
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Shows a part of an object as an object of its own, by wrapping the messages of a handle. See <see cref="ObjectHandle.Through"/>.</summary>
 internal interface IObjectView

@@ -1,7 +1,8 @@
 using Hhs.Actors.Journal;
-using Hhs.Protocols.Invitation;
+using Hhs.Actors.Node;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Host of a user's objects on one device: a node or a browser tab.</summary>
 internal interface IPersonHost

@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Handles properties of one map item whose names differ only in case, such as <c>title</c> and <c>Title</c>.

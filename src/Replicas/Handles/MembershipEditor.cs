@@ -1,8 +1,7 @@
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Changes the members and invitations of a private object on behalf of an <see cref="ObjectHandle"/>.</summary>
 /// <remarks>

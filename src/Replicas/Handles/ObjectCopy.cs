@@ -1,9 +1,8 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sequence;
-using Hhs.Model.Types.Set;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// The data for creating a copy of an object. The copy is a new object with the same contents, but without the history and the members of the source.
@@ -123,7 +122,7 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
         ("log", Literal.Array records) => records.Items.ToArray().Select(record => new ObjectMessages.Do("append", record)),
         ("record", Literal.Map fields) => fields.Entries.ToArray().Select(field => new ObjectMessages.Do("set", field.Key, field.Value)),
         ("register", _) => [new ObjectMessages.Do("set", value)],
-        ("text", Literal.String text) => Node.PayloadSplitter.Split(text.Value).Select(part => new ObjectMessages.Do("insert", End, part)),
+        ("text", Literal.String text) => PayloadSplitter.Split(text.Value).Select(part => new ObjectMessages.Do("insert", End, part)),
         (_, Literal.Array elements) => elements.Items.ToArray().Select(element => new ObjectMessages.Do("add", element)),
         _ => throw new System.Diagnostics.UnreachableException(type),
     };

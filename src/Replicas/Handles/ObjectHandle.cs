@@ -1,14 +1,8 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
-using Hhs.Model.Types.Groups;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
-using Hhs.Protocols.Presence;
+using Hhs.Protocols;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Node;
 

@@ -1,7 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Finds the objects without which a peer cannot validate an object, such as its permissions.</summary>
 internal static class ObjectNeeds

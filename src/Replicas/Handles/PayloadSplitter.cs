@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Text;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Splits texts and lists into parts that each fit into one operation.</summary>
 internal static class PayloadSplitter

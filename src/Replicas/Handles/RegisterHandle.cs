@@ -1,6 +1,6 @@
-using System.Runtime.InteropServices;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Register;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Node;
 
@@ -20,7 +20,8 @@ public sealed class RegisterHandle(ObjectHandle handle) : TypedHandle<RegisterDe
     /// <summary>Returns the value, or null if there is none. All nodes that have the same writes return the same value.</summary>
     /// <param name="at">An earlier version to read; null for the latest local version.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    public async Task<Literal?> ValueAsync(Position? at = null, CancellationToken cancel = default) => (await ViewAsync(at, cancel).ConfigureAwait(false)).Value;
+    public async Task<Literal?> ValueAsync(Position? at = null, CancellationToken cancel = default) =>
+        (await ViewAsync(at, cancel).ConfigureAwait(false)).Value;
 
     /// <summary>
     /// Returns the concurrent writes that no later write has replaced. The last item of the list is the winner, whose value the register shows.

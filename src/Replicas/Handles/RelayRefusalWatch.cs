@@ -1,7 +1,8 @@
+using Hhs.Actors.Node;
 using Hhs.Protocols.Relay;
 using Hhs.Protocols.Sync;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Ends a wait for an object's sync if a relay refuses the object, and no other peer syncs it.</summary>
 internal sealed class RelayRefusalWatch(IObjectHost host, ContentHash id)

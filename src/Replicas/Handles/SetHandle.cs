@@ -1,6 +1,6 @@
-using System.Runtime.InteropServices;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Set;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Node;
 

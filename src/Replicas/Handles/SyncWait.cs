@@ -1,7 +1,8 @@
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Protocols.Sync;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Waits until an object reaches a sync goal, such as having all entries of the connected peers.

@@ -1,7 +1,7 @@
-using System.Runtime.InteropServices;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Node;
 

@@ -1,5 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Node;
 

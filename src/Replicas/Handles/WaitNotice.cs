@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Makes a call that waits for peers say what it waits for: in one warning if it takes long, and in the exception if it is cancelled.</summary>
 internal static class WaitNotice

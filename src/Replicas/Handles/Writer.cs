@@ -1,3 +1,5 @@
+using Hhs.Replicas;
+
 namespace Hhs.Actors.Node;
 
 /// <summary>

@@ -1,7 +1,6 @@
 using System.Numerics;
-using Hhs.Model.Packing;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Maps the arrival number (the position in the order of storing) of each undamaged entry of a log to its hash. It also tracks which entries have successors.

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
+using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Replicas;
 
 /// <summary>Gives a setting its first value, such as a random name. Nodes that share the store all get the same value.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Encodes an object's heads (its frontier) for the store: a checksum, followed by the hashes. If there are too many heads, only the checksum is written.

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text;
+using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Replicas;
 
 /// <summary>Lists the local logs of groups. Each is an object in the journal, and a setting that is written before its first entry.</summary>
 /// <remarks>

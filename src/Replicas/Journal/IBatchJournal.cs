@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Replicas;
 
 /// <summary>A journal for which each call is a round trip to a server, and that therefore handles many objects or settings in one call.</summary>
 internal interface IBatchJournal : IJournal

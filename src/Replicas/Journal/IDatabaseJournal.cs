@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Replicas;
 
 /// <summary>A node's database. Its disk or server can be temporarily unavailable, and its files can keep deleted data until a scrub.</summary>
 internal interface IDatabaseJournal : IJournal

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Journal;
+namespace Hhs.Replicas;
 
 /// <summary>An index record as read from the store, not checked yet. Its spans are valid until the store reads the next record.</summary>
 internal interface IIndexRow

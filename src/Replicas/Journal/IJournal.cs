@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Journal;
 

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Replicas;
 
 /// <summary>
 /// A small key file outside the store, which can be destroyed independently of the database. Its methods throw <see cref="JournalException"/>.

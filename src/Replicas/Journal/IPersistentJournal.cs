@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Replicas;
 
 /// <summary>A store that outlives its process. It loads logs quickly, keeps track of damage, and erases a recovery phrase securely.</summary>
 /// <remarks>Source of the members for the recovery phrase: docs/protocol/private.md.</remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Replicas;
 
 /// <summary>A store that can take entries out of a log. A device needs this when its app's server refuses a write.</summary>
 internal interface IReplacingJournal : IJournal

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Journal;
+namespace Hhs.Replicas;
 
 /// <summary>Holds the encrypted snapshot of each private object. It is a cache, which a store empties when other data needs the space.</summary>
 /// <remarks>Implementations are thread-safe, and ignore errors of the disk. Source: docs/internals/snapshots.md.</remarks>

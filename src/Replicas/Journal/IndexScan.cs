@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Replicas;
 
 /// <summary>One integrity scan over an object's index records. It yields the intact records, and lists the others.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Replicas;
 
 /// <summary>Reads that work on every store. They use one of the <see cref="JournalRoles"/> if the store has it, and otherwise plain calls.</summary>
 internal static class JournalExtensions

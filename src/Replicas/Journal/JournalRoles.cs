@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Replicas;
 
 /// <summary>The roles that a store can have beyond <see cref="IJournal"/>. An app's own store has none of them.</summary>
 /// <remarks>

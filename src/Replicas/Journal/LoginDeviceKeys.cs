@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Journal;
+namespace Hhs.Replicas;
 
 /// <summary>The keys below <c>login/</c> and <c>recovery/</c> in the store of a device. Existing stores contain them, so they must not change.</summary>
 /// <remarks>Each summary gives the rest of the key and the value, like those of <see cref="ServerKeys"/>, and the class that has the format.</remarks>

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
+using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Replicas;
 
 /// <summary>An in-memory store, for tests and for nodes that need no persistence.</summary>
 internal sealed class MemoryJournal : IJournal, IReplacingJournal

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Replicas;
 
 /// <summary>Deletes an object's settings when the object is deleted. Each key is a prefix from <see cref="StoreKeys"/> followed by the object's id.</summary>
 /// <remarks>

@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Hhs.Model.Packing;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Encodes the records of the store's tables: keys, predecessor lists and checksums.

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text;
+using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Replicas;
 
 /// <summary>A retention period that counts only the time in which the node runs. It says which dated records may be deleted.</summary>
 /// <remarks>

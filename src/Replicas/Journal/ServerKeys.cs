@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Journal;
+namespace Hhs.Replicas;
 
 /// <summary>The keys below <c>login/</c> and <c>recovery/</c> in the store of an app's server. Existing stores contain them, so they must not change.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Replicas;
 
 /// <summary>Reads and writes a journal's settings, and can collect many writes into one commit. A write that changes nothing is skipped.</summary>
 /// <remarks>

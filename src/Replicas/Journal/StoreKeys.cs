@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Replicas;
 
 /// <summary>The keys of the settings that a node or peer saves with <see cref="IJournal.PutSetting"/>.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Replicas;
 
 /// <summary>Overwrites the remains of deleted data in a store's files, after a group has forgotten. Source: docs/protocol/groups.md#forgetting.</summary>
 /// <remarks>

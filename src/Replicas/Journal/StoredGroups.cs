@@ -1,7 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Types.Groups;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Tells the groups in a store from other objects, without loading them.</summary>
 internal static class StoredGroups

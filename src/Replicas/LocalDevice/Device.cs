@@ -1,17 +1,10 @@
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Audiences;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
-using Hhs.Actors.PeerExchange;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Groups;
-using Hhs.Model.Types.Ruled;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.LocalDevice;
+namespace Hhs.Replicas;
 
 /// <summary>The operations of a device that span objects: local names, inviting, joining, deleting, and the background work.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Hhs.Actors.Node;
 
-namespace Hhs.Actors.LocalDevice;
+namespace Hhs.Replicas;
 
 /// <summary>Finds or founds the group that a name stands for.</summary>
 /// <remarks>

@@ -1,10 +1,8 @@
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Parts;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.LocalDevice;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// The host that runs a <see cref="Device"/>: a node, or a peer on an event loop. This interface covers everything in which the two kinds of host differ.

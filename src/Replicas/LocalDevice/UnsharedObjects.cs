@@ -1,9 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
-using Hhs.Model.Types.Groups;
 
-namespace Hhs.Actors.LocalDevice;
+namespace Hhs.Replicas;
 
 /// <summary>Stores which unencrypted objects the user has not shared yet.</summary>
 /// <remarks>

@@ -1,7 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Recognizes the space that an app creates by opening a new name without rules. It gives its name to the space that the app meant.</summary>
 internal static class BlankSpace

@@ -1,9 +1,8 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Settings;
-using Hhs.Protocols.Doors;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.BlindRelay;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Stores the secrets from which this device's addresses at blind relays are derived.

@@ -1,7 +1,7 @@
 using System.Text;
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>The local names of objects, stored as settings <c>name/NAME</c>.</summary>
 internal sealed class LocalNames(IJournal journal, string prefix = StoreKeys.Name)

@@ -1,7 +1,7 @@
 using System.Text;
 using ADRaffy.ENSNormalize;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Unicode normalization of names. Names can look equal and still differ, because an accented letter has several encodings, and some

@@ -1,7 +1,8 @@
 using Hhs.Actors.Mesh;
-using Hhs.Protocols.Invitation;
+using Hhs.Actors.Node;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Creates and parses the invitations that users pass to each other.</summary>
 internal static class ObjectInvitations

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
-using Hhs.Protocols.Pool;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Mesh;
 

@@ -1,9 +1,9 @@
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Stores the peers and trackers that each object was joined from, so that they can be dialled again. The settings are named <c>invited/ID</c>.

@@ -1,7 +1,7 @@
 using Hhs.Actors.Journal;
-using Hhs.Protocols.PeerExchange;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.PeerExchange;
+namespace Hhs.Replicas;
 
 /// <summary>The peers that this node has connected to or learned of by peer exchange, stored as settings <c>acquaintance/KEYID</c>.</summary>
 internal sealed class StoredPeers(IJournal journal)

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Objects;
+using Hhs.Actors.Objects;
+
+namespace Hhs.Replicas;
 
 /// <summary>Back-pressure for one stream of changes: it counts the unread changes, and pauses the subscription while there are too many.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
-using Hhs.Model.Types.Ruled;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Expands commands into single operations before <see cref="LocalObject"/> writes them.</summary>
 /// <remarks>

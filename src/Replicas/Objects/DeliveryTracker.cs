@@ -1,7 +1,8 @@
 using System.Buffers.Binary;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Tracks which of this device's entries a peer has stored, and remembers that across restarts.</summary>
 /// <remarks>

@@ -1,9 +1,7 @@
 using System.Diagnostics;
-using Hhs.Model.Types.Attachments;
-using Hhs.Model.Types.Groups;
-using Hhs.Protocols.Sync;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The durable prefix of an object's log: the entries that the journal has stored. Only these are acknowledged, shown or sent to peers.</summary>
 /// <remarks>

@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Authority;
-
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Verifies signatures outside the object's thread, and returns the valid ones.

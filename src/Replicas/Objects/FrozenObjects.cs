@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The objects that a server has closed to all writes, because their collections are deleted or replaced.</summary>
 /// <remarks>The mark outlasts the object. So neither a device nor a slow instance of the server can bring a dropped object back.</remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Objects;
+using Hhs.Actors.Objects;
+
+namespace Hhs.Replicas;
 
 /// <summary>
 /// A command whose author has not seen some recent writes, such as saving a form that was open for an hour.

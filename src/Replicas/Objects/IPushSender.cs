@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>A browser's subscription to Web Push. Its holder can notify that browser, so it belongs in no log.</summary>
 /// <param name="Endpoint">The address at the browser's push service.</param>

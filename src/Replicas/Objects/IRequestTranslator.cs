@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Objects;
+using Hhs.Actors.Objects;
+
+namespace Hhs.Replicas;
 
 /// <summary>Adapts requests that name entries which are no longer in an object's log.</summary>
 internal interface IRequestTranslator

@@ -1,6 +1,7 @@
-using Hhs.Protocols.Sync;
+using Hhs.Actors.Objects;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Returns a server's checks of an object, or null if the object takes all valid entries.</summary>
 /// <remarks>
@@ -37,7 +38,7 @@ internal interface IServerChecks
     void OnRequest();
 
     /// <summary>Handles a device's proof that the server has saved its entries before.</summary>
-    /// <exception cref="Journal.JournalException">The receipt could not be stored.</exception>
+    /// <exception cref="Hhs.Actors.Journal.JournalException">The receipt could not be stored.</exception>
     void OnReceipt(ObjectProtocol.ShowReceipt receipt);
 
     /// <summary>Judges a device's held or paused entries again.</summary>

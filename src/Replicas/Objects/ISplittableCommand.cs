@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Objects;
+using Hhs.Actors.Objects;
+
+namespace Hhs.Replicas;
 
 /// <summary>A command that is written as several operations if it exceeds the limits of one.</summary>
 /// <remarks>It is split and written in the same call, so no other write gets between its operations.</remarks>

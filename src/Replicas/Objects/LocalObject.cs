@@ -1,13 +1,9 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
+using Hhs.Actors.Objects;
 using Hhs.Model.Parts;
-using Hhs.Model.Types.Attachments;
-using Hhs.Model.Types.Opaque;
-using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>This device's copy of one object: it writes local changes, validates received entries, and answers queries.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Replay;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The step before an <see cref="ObjectMachine"/> takes an entry: it decides whether the object takes any, and whether they need a check.</summary>
 /// <remarks>

@@ -1,8 +1,8 @@
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Protocols;
-using Hhs.Protocols.Parts;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// An action that a <see cref="ObjectMachineBase"/> asks its driver (the actor or event loop code that runs it) to carry out. The driver does so immediately.

@@ -1,12 +1,10 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Spaces;
-using Hhs.Model.Types.Groups;
+using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
 using Hhs.Protocols;
-using Hhs.Protocols.Parts;
 using Hhs.Protocols.Sync;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// The state machine of an object's full copy: it decides when entries are stored, and in which order peers, callers and subscribers learn of them.

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Objects;
+using Hhs.Actors.Objects;
+
+namespace Hhs.Replicas;
 
 /// <summary>The base of the state machines for full and partial copies: it answers or queues requests, and notifies subscribers.</summary>
 /// <remarks>

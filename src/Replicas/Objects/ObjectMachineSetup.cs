@@ -1,6 +1,6 @@
-using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The settings and callbacks that a driver gives to a <see cref="ObjectMachineBase"/>.</summary>
 /// <param name="Foreign">Looks up the other objects that an object depends on, such as its permissions object.</param>

@@ -1,9 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Objects;
 

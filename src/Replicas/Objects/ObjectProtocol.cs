@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model.Types.Groups;
+using Hhs.Protocols;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Objects;
 
@@ -240,7 +241,7 @@ public static class ObjectProtocol
     /// <param name="Device">The key with which the device's connection is authenticated.</param>
     /// <param name="InOrder">The entries that may be refused now, because the device's earlier writes are judged.</param>
     /// <param name="Bounds">The device's description of its backlog, or null if it has sent none.</param>
-    internal sealed record Recheck(KeyId Device, Position InOrder, Protocols.Login.BacklogBounds? Bounds = null);
+    internal sealed record Recheck(KeyId Device, Position InOrder, BacklogBounds? Bounds = null);
 
     /// <summary>
     /// Subscribes the sender to this object's new entries.

@@ -1,7 +1,6 @@
-using Hhs.Actors.Spaces;
 using Hhs.Protocols.Sync;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Schedules the work that an object does by itself, such as writing entries for keys and invitations.</summary>
 /// <remarks><see cref="ObjectMachine"/> owns this class, and stores the entries. Only private objects need timers.</remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Objects;
+using Hhs.Actors.Objects;
+
+namespace Hhs.Replicas;
 
 /// <summary>Checks whether an object can be synced with a given release of the TypeScript implementation.</summary>
 internal static class OriginalCompatibility

@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Record;
-
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Holds the received parts of a map's transaction back until the last one has arrived, so that all are judged and stored together.</summary>
 /// <remarks>

@@ -1,8 +1,7 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
-using Hhs.Model.Types.Attachments;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Provides the payloads of one object's entries. A payload is read from the writes that are not stored yet, from a bounded LRU cache, or from the journal.

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Chooses the predecessors of a new entry when there are more heads (tips) than an entry may list.</summary>
 /// <remarks>

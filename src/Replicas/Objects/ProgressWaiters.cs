@@ -1,6 +1,7 @@
+using Hhs.Actors.Objects;
 using Hhs.Protocols.Sync;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Long polls for an object's sync progress. Each poll is answered when its goal is met, or after at most a quarter of a second.</summary>
 /// <param name="progressWith">Returns the progress with the peers that have the given key ids, or with all peers for null.</param>

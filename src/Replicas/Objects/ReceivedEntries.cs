@@ -1,7 +1,6 @@
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Admits the valid entries from peers, and reports the results. The entries of a private object pass its <see cref="UploadPolicy"/>.</summary>
 /// <param name="local">The object.</param>

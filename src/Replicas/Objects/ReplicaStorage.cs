@@ -1,9 +1,7 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Model.Packing;
-using Hhs.Model.Types.Attachments;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Loads replicas from the journal, and saves their auxiliary data. Loading skips validation, because entries are validated before they are stored.

@@ -1,8 +1,7 @@
 using Hhs.Actors.Journal;
-using Hhs.Protocols.Session;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Reads and encodes the whole logs of small objects for first downloads, without loading the objects.</summary>
 /// <remarks>

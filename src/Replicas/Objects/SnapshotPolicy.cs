@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Decides how many unsaved entries are worth a new snapshot. The number grows with the log, so saving costs a constant for each entry.</summary>
 /// <param name="IdleEntriesMin">The fewest unsaved entries while the object is open. A shorter log gets no snapshot.</param>

@@ -1,7 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Saves the snapshot of a private object whose contents are open: when it has become idle, and when it closes.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Parts;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The subscribers of one object. Each subscriber receives every change once, after the change is durable.</summary>
 /// <param name="foreign">Looks up the objects that this object depends on. A change that needs a missing one is sent later.</param>

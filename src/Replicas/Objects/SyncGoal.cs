@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The condition that ends a wait for an object's sync.</summary>
 [Flags]

@@ -1,9 +1,6 @@
-using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Names the type of an object for a message, with its article. Only an app's own type is named by its id.</summary>
 internal static class TypeTitles

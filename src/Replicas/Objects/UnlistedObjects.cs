@@ -1,7 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Finds the internal objects that are left out of listings and counts.

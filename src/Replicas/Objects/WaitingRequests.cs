@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Objects;
+using Hhs.Actors.Objects;
+
+namespace Hhs.Replicas;
 
 /// <summary>Requests that wait for missing data: the object itself, or another object that it depends on.</summary>
 /// <param name="respond">Sends a response to a caller.</param>

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Sqlite;
 
 /// <summary>Estimates the stored size of a batch, for queue limits and metrics.</summary>
 internal static class BatchBytes

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Sqlite;
 
 /// <summary>
 /// Refuses to open a store file of 0 bytes, which means that a full disk or a cloud sync has destroyed the data.

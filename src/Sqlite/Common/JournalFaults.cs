@@ -1,6 +1,8 @@
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
 using SQLitePCL;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>Turns SQLite's result codes and file errors into exceptions whose messages tell the user what to do.</summary>
 internal static class JournalFaults

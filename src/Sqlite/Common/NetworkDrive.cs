@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Replicas;
+
+namespace Hhs.Sqlite;
 
 /// <summary>Detects that a store is on a network drive, so that the user can be warned.</summary>
 /// <remarks>

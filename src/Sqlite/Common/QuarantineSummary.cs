@@ -1,6 +1,7 @@
 using System.Globalization;
+using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>Describes how many damaged entries a store has set aside (quarantined), for warnings, logs and health checks.</summary>
 internal static class QuarantineSummary

@@ -1,4 +1,4 @@
-namespace Hhs.Actors;
+namespace Hhs.Sqlite;
 
 /// <summary>Resolves the symbolic links in a path in the same way as the operating system.</summary>
 /// <remarks>.NET resolves <c>..</c> in a link's target as text. That gives a wrong path if the link's own folder was reached through a link.</remarks>

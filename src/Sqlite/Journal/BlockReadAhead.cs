@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Sqlite;
 
 /// <summary>Unpacks the next block on another thread while a device reads a log in order, as it does for a map's first query.</summary>
 /// <remarks>The other thread only decompresses bytes that are in memory, so it may outlive the store.</remarks>

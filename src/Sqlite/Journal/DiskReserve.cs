@@ -1,4 +1,7 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
+
+namespace Hhs.Sqlite;
 
 /// <summary>A file that holds disk space for a device's store, so that the user can still open it and delete data on a full disk.</summary>
 /// <remarks>

@@ -1,8 +1,7 @@
 using System.Buffers;
 using System.IO.Compression;
-using Hhs.Model.Packing;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>Compresses a block of large payloads with Brotli. Only a device's store has such blocks.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>
 /// Buffers into which an object's log is read from the store. It allocates a few large arrays in advance, so that no array has to be grown and copied.

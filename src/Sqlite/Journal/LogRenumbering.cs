@@ -1,7 +1,6 @@
 using System.Buffers;
-using Hhs.Model.Packing;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>Converts the sequence numbers of a stored log into consecutive numbers, as the log in memory requires.</summary>
 /// <remarks>

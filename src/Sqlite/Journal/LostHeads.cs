@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>The heads that repairs have taken from an object in a device's store. Once they are all back, the object is whole again.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>The access that a <see cref="SqliteSession"/> has to its database.</summary>
 internal enum SessionMode

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>Joins the settings that several threads write at the same time into one commit, so that they share its flush.</summary>
 /// <param name="writeLock">The journal's write lock.</param>

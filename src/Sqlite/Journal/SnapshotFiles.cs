@@ -1,6 +1,7 @@
-using Hhs.Actors.Private;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>Keeps snapshots in files beside a database, so that they are in no backup, and deleting them frees space at once.</summary>
 /// <remarks>

@@ -1,7 +1,8 @@
 using System.Diagnostics;
-using Hhs.Model.Types.Attachments;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>Appends batches of entries to a SQLite store in one flushed transaction. The caller holds the journal's write lock.</summary>
 internal sealed class SqliteAppender(

@@ -1,6 +1,7 @@
-using Hhs.Actors.Private;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>Backs up a SQLite store into one file while it is in use, and restores a store from such a file.</summary>
 internal static class SqliteBackup

@@ -1,7 +1,8 @@
 using System.Buffers;
-using Hhs.Model.Packing;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>One row of the table <c>block</c>: consecutive entries of an object, compressed together.</summary>
 /// <remarks>

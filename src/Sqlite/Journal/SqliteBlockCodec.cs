@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.IO.Compression;
-using Hhs.Model.Packing;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>The parts of a block. Each has its own checksum, so that the others remain usable if one is damaged.</summary>
 internal enum BlockPart

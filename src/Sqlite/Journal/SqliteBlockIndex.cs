@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>
 /// An in-memory index that finds an entry by its hash in the store's compressed blocks. It has one hash table for each queried object. Thread-safe.

@@ -1,4 +1,7 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
+
+namespace Hhs.Sqlite;
 
 /// <summary>Compaction of a SQLite store: replaces the oldest rows of an object with one compressed block.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
+using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>The open files of a SQLite store: the lock file, one connection for writing, and a pool for reading.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
 using System.Globalization;
+using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>Free space of a SQLite store: measures it, and rewrites the file (VACUUM) to shrink it or to erase deleted data.</summary>
 /// <remarks>

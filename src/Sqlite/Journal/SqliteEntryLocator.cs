@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Replicas;
+
+namespace Hhs.Sqlite;
 
 /// <summary>
 /// Finds an entry's sequence number within its object, given its hash. Searches a cache of recent entries, the uncompacted rows, and the compressed blocks.

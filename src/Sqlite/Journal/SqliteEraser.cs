@@ -1,4 +1,7 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
+
+namespace Hhs.Sqlite;
 
 /// <summary>Erases deleted data from a store's files, at a cost that depends only on that data.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>Keeps SQLitePCLRaw's handles from closing themselves, which they would do through the global provider: see <see cref="SqliteLibrary"/>.</summary>
 internal static class SqliteHandles

@@ -1,4 +1,7 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
+
+namespace Hhs.Sqlite;
 
 /// <summary>
 /// Reads the index records (entry hashes, predecessors and other metadata) of one object in a SQLite store, from both compressed blocks and uncompacted rows.

@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>The embedded store: one SQLite file with a write-ahead log, used by one process.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Sqlite;
 
 /// <summary>Writes a large batch of entries directly as compressed blocks, which costs less than writing rows and compacting them later.</summary>
 /// <remarks>Attachments are always written this way. A block stores their raw bytes, whereas a row would store Base64, which is a third larger.</remarks>

@@ -1,7 +1,8 @@
 using System.Reflection;
+using Hhs.Actors.Journal;
 using SQLitePCL;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>Chooses the native SQLite libraries of all stores, once for the process.</summary>
 /// <remarks>

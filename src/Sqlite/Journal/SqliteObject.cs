@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>An immutable copy of one row of the SQLite table <c>object</c>.</summary>
 /// <param name="Id">The object's number in the tables.</param>

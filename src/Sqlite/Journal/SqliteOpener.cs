@@ -1,4 +1,7 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
+
+namespace Hhs.Sqlite;
 
 /// <summary>Locks, checks and opens the files of a <see cref="SqliteJournal"/>.</summary>
 internal static class SqliteOpener

@@ -1,6 +1,7 @@
-using Hhs.Model.Types.Attachments;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>Reads payloads from the rows and blocks of a SQLite store, and verifies their checksums. Thread-safe.</summary>
 /// <param name="connections">The store's connections.</param>

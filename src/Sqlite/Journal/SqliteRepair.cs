@@ -1,6 +1,7 @@
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>Repairs objects in a SQLite store. Moves damaged entries and their successors to a quarantine table, and updates the object's counts.</summary>
 /// <remarks>The methods that write need the journal's write lock.</remarks>

@@ -1,4 +1,7 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
+
+namespace Hhs.Sqlite;
 
 /// <summary>Removes entries from a stored log. It cuts the log before the first of them, and the later entries that stay are appended again.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>Copies a database row by row into an empty one, which may have another key.</summary>
 /// <remarks>Pages cannot be copied, because an encrypted page has less room. SQLite3MC's own conversion needs a plain temporary copy.</remarks>

@@ -1,7 +1,8 @@
 using System.Text;
+using Hhs.Actors.Journal;
 using SQLitePCL;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>One SQLite connection with its prepared statements. It throws every SQLite error as a <see cref="JournalException"/>.</summary>
 /// <remarks>

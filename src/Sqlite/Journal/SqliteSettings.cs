@@ -1,6 +1,7 @@
 using System.Text;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>Reads and writes the table <c>setting</c> on the caller's connection. Thread-safe.</summary>
 /// <remarks>In a device's store, each setting has a checksum, because the device's key is among them. A damaged setting counts as absent.</remarks>

@@ -1,4 +1,7 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
+
+namespace Hhs.Sqlite;
 
 /// <summary>Rewrites a store as VACUUM does, through a copy beside the store.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Sqlite;
 
 /// <summary>Checks that a write-ahead log which a crash left beside a store really belongs to that store.</summary>
 /// <remarks>

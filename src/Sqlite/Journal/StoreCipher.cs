@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Sqlite;
 
 /// <summary>The key of an encrypted store. SQLite3 Multiple Ciphers, which the app brings, encrypts each page with ChaCha20-Poly1305.</summary>
 /// <remarks>Every connection to the store needs it, including those that only check, copy or repair the file.</remarks>

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
+using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>Tells from the first 16 bytes of a database whether it is encrypted, and with which key.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Replicas;
+
+namespace Hhs.Sqlite;
 
 /// <summary>A cache of the most recently used decompressed blocks, so that reading a log in order unpacks each block once. Thread-safe.</summary>
 internal sealed class UnpackedBlockCache

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Sqlite;
 
 /// <summary>A random number that proves in constant time that a write-ahead log belongs to a device's database.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>Lets a connection read an old, read-only store as if it had the current schema.</summary>
 internal static class SchemaOverlay

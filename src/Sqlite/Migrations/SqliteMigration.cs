@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 
-namespace Hhs.Actors.Journal;
+namespace Hhs.Sqlite;
 
 /// <summary>
 /// Data migration that runs when a SQLite store is opened.

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
+using Hhs.Actors.Telemetry;
 
-namespace Hhs.Actors.Telemetry;
+namespace Hhs.Sqlite;
 
 /// <summary>Metrics of the journal.</summary>
 internal static class JournalMetrics

@@ -1,6 +1,5 @@
 using Hhs.Model.Hashing;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Mux;
+using Hhs.Protocols;
 
 namespace Hhs.Actors.Tests.Hostile;
 

@@ -77,6 +77,6 @@ public sealed class BadMessagesTests(HostileFixture fixture) : HostileTest(fixtu
         await using var peer = await RawPeer.JoinedAsync(Under.Address, Under.Set.Id);
         for (int i = 0; i < 50; i++) await peer.SendTextAsync(message.Replace("HASH", Hash, StringComparison.Ordinal));
         await peer.SendTextAsync($"{{\"type\":\"init-request\",\"objectId\":\"{peer.Topic}\"}}");
-        await peer.NextAsync<Protocols.Wire.SyncMessage.InitResponse>();
+        await peer.NextAsync<Hhs.Protocols.SyncMessage.InitResponse>();
     }
 }

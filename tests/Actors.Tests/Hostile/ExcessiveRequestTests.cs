@@ -1,6 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
 namespace Hhs.Actors.Tests.Hostile;
 

@@ -1,8 +1,9 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Set;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
 namespace Hhs.Actors.Tests.Hostile;
 

@@ -1,7 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Model.Dag;
-using Hhs.Model.Types.Set;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Tests.Hostile;

@@ -1,7 +1,7 @@
 using System.Text;
-using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Handshake;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Hostile;
 

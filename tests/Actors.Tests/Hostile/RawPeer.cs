@@ -1,16 +1,11 @@
 using System.Net.WebSockets;
 using System.Text;
-using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Protocols.Channel;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Pool;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Hostile;
 

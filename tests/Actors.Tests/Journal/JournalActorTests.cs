@@ -4,6 +4,8 @@ using Akka.Configuration;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Telemetry;
 using Hhs.Model.Hashing;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 using Hhs.Tests.Contracts;
 using static Hhs.Tests.Contracts.SampleLog;
 

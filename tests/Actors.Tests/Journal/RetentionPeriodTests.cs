@@ -1,5 +1,5 @@
 using System.Text;
-using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Journal;
 

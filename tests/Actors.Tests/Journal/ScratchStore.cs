@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal;
+using Hhs.Sqlite;
 using Microsoft.Data.Sqlite;
 
 namespace Hhs.Actors.Tests.Journal;

@@ -1,8 +1,7 @@
 using System.Runtime.Versioning;
 using System.Security.AccessControl;
 using System.Security.Principal;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Settings;
+using Hhs.Sqlite;
 
 namespace Hhs.Actors.Tests.Journal;
 

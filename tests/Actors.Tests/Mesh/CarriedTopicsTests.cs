@@ -1,7 +1,6 @@
 using Akka.Actor;
 using FsCheck;
 using FsCheck.Fluent;
-using Hhs.Actors.Mesh;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 

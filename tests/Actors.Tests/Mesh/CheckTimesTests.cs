@@ -1,5 +1,3 @@
-using Hhs.Actors.Mesh;
-
 namespace Hhs.Actors.Tests.Mesh;
 
 public sealed class CheckTimesTests

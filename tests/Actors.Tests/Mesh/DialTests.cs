@@ -3,8 +3,9 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Transport;
 using Hhs.Model.Hashing;
-using Hhs.Protocols.Handshake;
+using Hhs.Protocols;
 using Hhs.Protocols.Swarm;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Mesh;
 

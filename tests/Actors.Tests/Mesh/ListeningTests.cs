@@ -2,7 +2,8 @@ using Akka.Actor;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Transport;
-using Hhs.Protocols.Handshake;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Mesh;
 

@@ -1,6 +1,3 @@
-using Hhs.Actors.Mesh;
-using Hhs.Actors.Node;
-
 namespace Hhs.Actors.Tests.Mesh;
 
 public sealed class ManyTopicsTests

@@ -4,7 +4,7 @@ using Hhs.Actors.Settings;
 using Hhs.Actors.Transport;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Set;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Mesh;
 

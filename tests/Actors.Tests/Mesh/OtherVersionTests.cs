@@ -2,8 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests.Hostile;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Pool;
+using Hhs.Protocols;
 
 namespace Hhs.Actors.Tests.Mesh;
 

@@ -1,12 +1,7 @@
 using System.Diagnostics;
-using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Hostile;
 using Hhs.Actors.Transport;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Protocols.Mux;
 
 namespace Hhs.Actors.Tests.Mesh;
 

@@ -1,8 +1,7 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Capabilities;
-using Hhs.Model.Types.Set;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Mesh;
 

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Hhs.Actors.Mesh;
 using Hhs.Actors.Transport;
 
 namespace Hhs.Actors.Tests.Mesh;

@@ -9,6 +9,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Transport;
+using Hhs.Sqlite;
 
 namespace Hhs.Actors.Tests.Node;
 

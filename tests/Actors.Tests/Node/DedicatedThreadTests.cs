@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Tests.Node;
 

@@ -1,9 +1,7 @@
 using Hhs.Actors.Audiences;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Tests.Node;
 

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;

@@ -1,5 +1,4 @@
 using Akka.Configuration;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Tests.Node;

@@ -1,6 +1,7 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Node;
 

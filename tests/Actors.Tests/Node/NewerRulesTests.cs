@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Model.Json;
 using Hhs.Model.Types;

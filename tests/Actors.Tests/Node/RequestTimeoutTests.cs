@@ -5,7 +5,6 @@ using Hhs.Actors.Tests.Passivation;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Tests.Node;
 

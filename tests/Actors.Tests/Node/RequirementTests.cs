@@ -1,4 +1,5 @@
 using Hhs.Actors.Node;
+using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;

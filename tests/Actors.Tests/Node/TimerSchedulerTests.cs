@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
-using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Tests.Node;
 

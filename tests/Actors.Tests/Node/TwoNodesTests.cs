@@ -1,7 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Model.Hashing;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Tests.Node;
 

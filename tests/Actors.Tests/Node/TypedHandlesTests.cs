@@ -5,7 +5,6 @@ using Hhs.Model.Json;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Tests.Node;
 

@@ -1,15 +1,8 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;
-using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Register;
-using Hhs.Model.Types.Sequence;
-using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Tests.Objects;

@@ -1,11 +1,10 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Objects;
 

@@ -1,5 +1,6 @@
 using Hhs.Actors.Journal;
 using Hhs.Model.Hashing;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Objects;
 

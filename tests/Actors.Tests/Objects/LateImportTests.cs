@@ -1,11 +1,11 @@
 using Akka.Actor;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Objects;
 

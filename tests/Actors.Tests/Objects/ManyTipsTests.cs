@@ -22,6 +22,7 @@ using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Objects;
 

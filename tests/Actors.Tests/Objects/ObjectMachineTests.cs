@@ -1,7 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -10,7 +8,8 @@ using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Record;
-using Hhs.Protocols.Parts;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Objects;
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Hhs.Model.Identity;
 using Akka.Actor;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
@@ -7,10 +6,12 @@ using Hhs.Actors.Settings;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Set;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Objects;
 

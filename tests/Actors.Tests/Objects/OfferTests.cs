@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Model;
@@ -10,6 +9,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Objects;
 

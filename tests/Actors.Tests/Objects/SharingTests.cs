@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Model.Dag;
@@ -9,6 +8,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Set;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Objects;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Passivation;
 using Hhs.Protocols;
 using static Hhs.Tests.Contracts.SampleLog;
 

@@ -1,10 +1,9 @@
 using Akka.Actor;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Passivation;
 using Hhs.Model.Dag;
 using Hhs.Model.Types.Set;
+using Hhs.Protocols;
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Actors.Tests.Passivation;
 

@@ -1,7 +1,7 @@
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
 namespace Hhs.Actors.Tests.Passivation;
 

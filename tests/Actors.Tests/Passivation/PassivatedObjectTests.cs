@@ -7,7 +7,6 @@ using Hhs.Model.Json;
 using Hhs.Model.Types.Set;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Actors.Tests.Passivation;
 

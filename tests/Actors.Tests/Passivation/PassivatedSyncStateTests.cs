@@ -1,11 +1,10 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Passivation;
 using Hhs.Actors.Settings;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Set;
 using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Passivation;
 

@@ -1,10 +1,8 @@
 using Akka.Actor;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Tests.Passivation;
 

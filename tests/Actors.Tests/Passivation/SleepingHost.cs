@@ -4,6 +4,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -12,7 +13,7 @@ using Hhs.Model.Types;
 using Hhs.Model.Types.Set;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Passivation;
 

@@ -1,4 +1,3 @@
-using Hhs.Actors.Passivation;
 using Hhs.Model.Hashing;
 using Hhs.Protocols;
 using static Hhs.Tests.Contracts.SampleLog;

@@ -1,6 +1,7 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 using NSec.Cryptography;
 
 namespace Hhs.Actors.Tests.Settings;

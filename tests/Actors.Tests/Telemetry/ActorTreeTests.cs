@@ -5,7 +5,6 @@ using Hhs.Actors.Telemetry;
 using Hhs.Actors.Tests.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Tests.Telemetry;
 

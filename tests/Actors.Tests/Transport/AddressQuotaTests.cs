@@ -1,5 +1,4 @@
 using System.Net;
-using Hhs.Actors.Transport;
 
 namespace Hhs.Actors.Tests.Transport;
 

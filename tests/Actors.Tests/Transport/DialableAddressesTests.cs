@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Hhs.Actors.Transport;
-using Hhs.Protocols.PeerExchange;
+using Hhs.Protocols;
 
 namespace Hhs.Actors.Tests.Transport;
 

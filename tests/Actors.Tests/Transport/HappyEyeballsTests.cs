@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
-using Hhs.Actors.Transport;
 
 namespace Hhs.Actors.Tests.Transport;
 

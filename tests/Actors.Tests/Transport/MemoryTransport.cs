@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
-using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
 using Hhs.Model;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Hhs.Actors.Journal;
+using Hhs.Loop;
 using Hhs.Peer;
-using Hhs.Peer.App;
 using Hhs.Peer.Tests.Calls;
+using Hhs.Replicas;
 
 namespace Hhs.Browser.Tests.Chromium;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Spaces;
 using Hhs.Hosting;
 using Microsoft.Extensions.Options;
 using static Hhs.Browser.Tests.Chromium.CheckedSite;

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Spaces;
 using Hhs.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using PuppeteerSharp;

@@ -2,7 +2,6 @@ using System.Text;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types;
 
 namespace Hhs.Browser.Tests.Chromium;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Hhs.Actors.Node;
-using Hhs.Model.Identity;
 
 namespace Hhs.Browser.Tests.Chromium;
 

@@ -2,12 +2,11 @@ using System.Collections.Concurrent;
 using System.Net.WebSockets;
 using System.Text;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Settings;
+using Hhs.Loop;
 using Hhs.Model.Identity;
-using Hhs.Peer.App;
-using Hhs.Peer.Sessions;
-using Hhs.Protocols.Channel;
-using Hhs.Protocols.Handshake;
+using Hhs.Peer;
+using Hhs.Protocols;
+using Hhs.Replicas;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 

@@ -1,10 +1,8 @@
-using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Private;
-using Hhs.Peer.Tests.Store;
+using Hhs.Loop;
 using Hhs.Model.Identity;
-using Hhs.Peer.Store;
+using Hhs.Peer.Tests.Store;
+using Hhs.Replicas;
 using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Chromium;

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Tests.Types.Sealed;
-using Hhs.Model.Types.Sealed;
 using Microsoft.AspNetCore.Http;
 
 namespace Hhs.Browser.Tests.Chromium;

@@ -1,7 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
-using Hhs.Peer.Store;
 using Hhs.Peer.Tests.Store;
 using Microsoft.AspNetCore.Http;
 using PuppeteerSharp;

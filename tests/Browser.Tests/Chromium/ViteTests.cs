@@ -1,5 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Hosting;
 
 namespace Hhs.Browser.Tests.Chromium;
 

@@ -1,6 +1,6 @@
-using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Peer;
+using Hhs.Replicas;
 
 namespace Hhs.Browser.Tests.Deployed;
 

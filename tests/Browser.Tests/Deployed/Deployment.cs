@@ -8,7 +8,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Hhs.Actors.Tests;
 using Hhs.Browser.Tests.Chromium;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 
 namespace Hhs.Browser.Tests.Deployed;
 

@@ -1,12 +1,11 @@
 using System.Net.Http.Json;
 using System.Net.WebSockets;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Model.Identity;
 using Hhs.Peer;
-using Hhs.Peer.App;
-using Hhs.Peer.Sessions;
+using Hhs.Replicas;
 
 namespace Hhs.Browser.Tests.Deployed;
 

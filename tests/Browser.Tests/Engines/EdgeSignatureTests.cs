@@ -1,6 +1,6 @@
 using Hhs.Browser.Tests.Chromium;
 using Hhs.Groups;
-using Hhs.Model.Identity;
+using Hhs.Model;
 using Hhs.Model.Tests.Identity;
 
 namespace Hhs.Browser.Tests.Engines;

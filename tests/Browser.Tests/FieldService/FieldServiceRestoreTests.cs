@@ -1,13 +1,15 @@
 using System.Diagnostics;
 using System.Net.Http.Json;
 using System.Text.Json;
+using Hhs.Actors;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Hosting;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 using Hhs.Peer;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Browser.Tests.FieldService;

@@ -3,7 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Tests;
 using Hhs.Browser.Tests.Chromium;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Browser.Tests.FieldService;

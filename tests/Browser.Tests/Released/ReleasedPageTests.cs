@@ -2,7 +2,7 @@ using System.IO.Compression;
 using System.Text;
 using System.Text.Json.Nodes;
 using Hhs.Browser.Tests.Chromium;
-using Hhs.Peer.Store;
+using Hhs.Loop;
 using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Released;

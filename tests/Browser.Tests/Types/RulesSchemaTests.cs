@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Hhs.Browser.Tests.Chromium;
-using Hhs.Model.Types.Ruled;
+using Hhs.Model;
 
 namespace Hhs.Browser.Tests.Types;
 

@@ -3,7 +3,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Journal.Postgres;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 using Hhs.Node.Tests;
 
 namespace Hhs.Cluster.Tests.Executable;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 using Hhs.Node.Tests;
 
 namespace Hhs.Cluster.Tests.Executable;

@@ -1,7 +1,7 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 
 namespace Hhs.Cluster.Tests.Executable;
 

@@ -1,7 +1,7 @@
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Journal.Postgres;
 using Hhs.Cluster.Tests.Outages;
-using Hhs.Node.Output;
+using Hhs.Node;
 using Hhs.Node.Tests;
 
 namespace Hhs.Cluster.Tests.Executable;

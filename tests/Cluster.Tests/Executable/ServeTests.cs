@@ -3,7 +3,7 @@ using System.Text.Json;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Journal.Postgres;
 using Hhs.Cluster.Tests.Remoting;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 using Hhs.Node.Tests;
 
 namespace Hhs.Cluster.Tests.Executable;

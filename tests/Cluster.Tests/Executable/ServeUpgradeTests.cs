@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Tests;
-using Hhs.Node.Demo.Clusters;
-using Hhs.Node.Output;
+using Hhs.Node;
 using Hhs.Node.Tests;
 
 namespace Hhs.Cluster.Tests.Executable;

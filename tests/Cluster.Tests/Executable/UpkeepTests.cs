@@ -1,6 +1,6 @@
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Journal.Postgres;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 using Hhs.Node.Tests;
 
 namespace Hhs.Cluster.Tests.Executable;

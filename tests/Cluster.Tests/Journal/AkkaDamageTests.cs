@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Tests.Journal.Postgres;
 using Hhs.Model.Dag;
+using Hhs.Replicas;
 using static Hhs.Tests.Contracts.SampleLog;
 
 namespace Hhs.Cluster.Tests.Journal;

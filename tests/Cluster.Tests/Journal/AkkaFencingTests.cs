@@ -1,6 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Tests.Journal.Postgres;
-using Hhs.Model.Hashing;
 using Hhs.Tests.Contracts;
 using static Hhs.Tests.Contracts.SampleLog;
 

@@ -1,7 +1,7 @@
 using Akka.Configuration;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Tests.Journal.Postgres;
-using Hhs.Cluster.Journal;
 using Microsoft.Data.Sqlite;
 
 namespace Hhs.Cluster.Tests.Journal;

@@ -4,8 +4,8 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
-using Hhs.Actors.Tests.Journal.Postgres;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 using static Hhs.Tests.Contracts.SampleLog;
 
 namespace Hhs.Cluster.Tests.Journal;

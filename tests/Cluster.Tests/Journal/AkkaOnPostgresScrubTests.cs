@@ -1,6 +1,6 @@
 using System.Text;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Tests.Journal.Postgres;
+using Hhs.Replicas;
 using static Hhs.Tests.Contracts.SampleLog;
 
 namespace Hhs.Cluster.Tests.Journal;

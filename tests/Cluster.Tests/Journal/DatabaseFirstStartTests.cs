@@ -1,7 +1,8 @@
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Journal.Postgres;
-using Hhs.Cluster.Journal;
+using Hhs.Replicas;
 using Npgsql;
 
 namespace Hhs.Cluster.Tests.Journal;

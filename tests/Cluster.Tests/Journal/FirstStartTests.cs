@@ -1,10 +1,6 @@
-using Hhs.Actors.BlindRelay;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Mesh;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
-using Hhs.Cluster.Journal;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests.Journal;
 

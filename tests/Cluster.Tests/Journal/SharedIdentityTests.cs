@@ -1,7 +1,8 @@
-using Hhs.Actors.Settings;
+using Hhs.Actors;
 using Hhs.Actors.Tests;
 using Hhs.Model.Identity;
 using Hhs.Node.Tests;
+using DataFolder = Hhs.Node.Tests.DataFolder;
 
 namespace Hhs.Cluster.Tests.Journal;
 

@@ -1,5 +1,3 @@
-using Hhs.Cluster.Journal;
-
 namespace Hhs.Cluster.Tests.Journal;
 
 public sealed class StoredEventSerializerTests
@@ -14,7 +12,7 @@ public sealed class StoredEventSerializerTests
         var stored = new StoredEvent("any", [1]);
 
         Assert.Equal(4843, serialization.FindSerializerFor(stored).Identifier);
-        Assert.NotEqual(4843, serialization.FindSerializerForType(typeof(Actors.Singletons.ISingletonMessage)).Identifier);
+        Assert.NotEqual(4843, serialization.FindSerializerForType(typeof(Hhs.Actors.ISingletonMessage)).Identifier);
         Assert.IsType<StoredEvent>(serialization.Deserialize(stored.Bytes, 4843, stored.Manifest));
     }
 }

@@ -1,5 +1,4 @@
 using Akka.Cluster;
-using Hhs.Cluster.Leasing;
 
 namespace Hhs.Cluster.Tests.Leasing;
 

@@ -1,5 +1,4 @@
 using Akka.Configuration;
-using Hhs.Cluster.Leasing;
 
 namespace Hhs.Cluster.Tests.Leasing;
 

@@ -1,11 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Journal.Postgres;
-using Hhs.Cluster.Leasing;
+using Hhs.Replicas;
 using static Hhs.Cluster.Tests.Leasing.LeasedCluster;
 
 namespace Hhs.Cluster.Tests.Leasing;

@@ -1,15 +1,16 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Journal.Postgres;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Journal.Postgres;
-using Hhs.Cluster.Leasing;
 using Hhs.Model.Identity;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests.Leasing;
 

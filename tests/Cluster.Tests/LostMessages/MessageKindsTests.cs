@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Hhs.Cluster.Wire;
 
 namespace Hhs.Cluster.Tests.LostMessages;
 

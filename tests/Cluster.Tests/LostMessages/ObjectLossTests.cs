@@ -1,14 +1,15 @@
 using System.Text;
 using Akka.Actor;
+using Hhs.Actors;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests.LostMessages;
 

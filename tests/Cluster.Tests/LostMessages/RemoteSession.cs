@@ -1,8 +1,6 @@
 using Akka.Actor;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Tests;
-using Hhs.Cluster.Sessions;
-using Hhs.Cluster.Wire;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Protocols;

@@ -1,5 +1,4 @@
 using Hhs.Actors.Tests;
-using Hhs.Cluster.Wire;
 
 namespace Hhs.Cluster.Tests.LostMessages;
 

@@ -1,8 +1,9 @@
-using Hhs.Actors.Attachments;
+using Hhs.Actors;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests.LostMessages;
 

@@ -3,8 +3,7 @@ using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Hhs.Actors.Tests;
 using Hhs.Network.Tests;
-using Hhs.Node.Demo.Clusters;
-using Hhs.Node.Output;
+using Hhs.Node;
 using Hhs.Node.Tests;
 
 namespace Hhs.Cluster.Tests.Outages;

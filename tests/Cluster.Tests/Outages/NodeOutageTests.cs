@@ -1,12 +1,11 @@
 using Akka.Configuration;
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Journal.Postgres;
 using Hhs.Model;
-using Hhs.Node.Output;
-using Hhs.Node.Tests;
+using Hhs.Node;
 using DataFolder = Hhs.Node.Tests.DataFolder;
 
 namespace Hhs.Cluster.Tests.Outages;

@@ -1,5 +1,5 @@
 using Hhs.Actors.Tests.Journal.Postgres;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 
 namespace Hhs.Cluster.Tests.Outages;
 

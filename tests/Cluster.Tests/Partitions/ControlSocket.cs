@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
-using Hhs.Node.Control;
+using Hhs.Node;
 
 namespace Hhs.Cluster.Tests.Partitions;
 

@@ -1,13 +1,12 @@
 using System.Net;
+using Hhs.Actors;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
-using Hhs.Actors.Tests.Journal.Postgres;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Network.Tests;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 
 namespace Hhs.Cluster.Tests.Partitions;
 

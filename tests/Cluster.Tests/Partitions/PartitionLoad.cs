@@ -3,7 +3,6 @@ using System.Globalization;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Cluster.Tests.Partitions;
 

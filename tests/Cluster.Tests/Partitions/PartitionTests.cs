@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 
 namespace Hhs.Cluster.Tests.Partitions;

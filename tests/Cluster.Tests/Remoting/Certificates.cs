@@ -1,7 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Hhs.Cluster.Remoting;
 
 namespace Hhs.Cluster.Tests.Remoting;
 

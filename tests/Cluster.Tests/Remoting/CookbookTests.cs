@@ -2,8 +2,6 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Akka.Configuration;
-using Hhs.Actors.Configuration;
-using Hhs.Cluster.Remoting;
 
 namespace Hhs.Cluster.Tests.Remoting;
 
@@ -40,7 +38,7 @@ public sealed partial class CookbookTests
         foreach (string block in blocks)
         {
             Assert.Empty(ClusterConfTests.UnknownToAkka(block));
-            Actors.Configuration.UnknownKeys.ThrowIfAny(ConfigurationFactory.ParseString(block), ClusterNode.Reference, "hhs.cluster", "cluster.conf");
+            Hhs.Actors.UnknownKeys.ThrowIfAny(ConfigurationFactory.ParseString(block), ClusterNode.Reference, "hhs.cluster", "cluster.conf");
         }
         foreach (Match key in Key().Matches(Page)) Assert.True(ClusterNode.Reference.HasPath(key.Value), key.Value);
     }

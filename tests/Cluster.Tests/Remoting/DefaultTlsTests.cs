@@ -6,8 +6,8 @@ using Akka.Configuration;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
-using Hhs.Cluster.Remoting;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Cluster.Tests.Remoting;
 

@@ -1,5 +1,3 @@
-using Hhs.Cluster.Remoting;
-
 namespace Hhs.Cluster.Tests.Remoting;
 
 /// <summary>What is said of those who are turned away, however many there are.</summary>

@@ -6,7 +6,6 @@ using Akka.Actor;
 using Akka.Remote.Transport;
 using Google.Protobuf;
 using Hhs.Actors.Tests;
-using Hhs.Cluster.Remoting;
 
 namespace Hhs.Cluster.Tests.Remoting;
 

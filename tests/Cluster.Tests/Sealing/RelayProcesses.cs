@@ -3,8 +3,7 @@ using System.Text.Json;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
-using Hhs.Node.Demo.Clusters;
-using Hhs.Node.Output;
+using Hhs.Node;
 using Hhs.Node.Tests;
 
 namespace Hhs.Cluster.Tests.Sealing;

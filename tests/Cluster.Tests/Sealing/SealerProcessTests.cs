@@ -1,9 +1,9 @@
-using Hhs.Actors.Journal.Postgres;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Groups;
 using Hhs.Model;
-using GroupLogs = Hhs.Actors.Journal.GroupLogs;
+using GroupLogs = Hhs.Replicas.GroupLogs;
 
 namespace Hhs.Cluster.Tests.Sealing;
 

@@ -1,10 +1,11 @@
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Journal.Postgres;
 using Hhs.Groups;
-using GroupLogs = Hhs.Actors.Journal.GroupLogs;
+using GroupLogs = Hhs.Replicas.GroupLogs;
 
 namespace Hhs.Cluster.Tests.Sealing;
 

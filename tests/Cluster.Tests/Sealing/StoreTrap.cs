@@ -1,7 +1,7 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
+using Hhs.Replicas;
 using Npgsql;
 
 namespace Hhs.Cluster.Tests.Sealing;

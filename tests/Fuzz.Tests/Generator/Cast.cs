@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
+using Hhs.Model;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Fuzz.Tests.Generator;
 

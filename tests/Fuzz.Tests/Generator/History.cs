@@ -3,7 +3,6 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Fuzz.Tests.Generator;
 

@@ -1,10 +1,10 @@
 using System.Text;
 using Hhs.Actors.Attachments;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Tests.Types;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Fuzz.Tests;
 

@@ -1,10 +1,6 @@
 using System.IO.Compression;
 using Hhs.Files;
-using Hhs.Files.Archives;
-using Hhs.Files.Reading;
-using Hhs.Files.Spelling;
 using Hhs.Files.Tests.Reading;
-using Hhs.Model.Json;
 
 namespace Hhs.Fuzz.Tests;
 

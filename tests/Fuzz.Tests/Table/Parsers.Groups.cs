@@ -1,7 +1,7 @@
 using Hhs.Groups;
 using Hhs.Groups.Tests;
+using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 
 namespace Hhs.Fuzz.Tests;
 

@@ -5,9 +5,6 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Packing;
-using Hhs.Model.Types;
-using Hhs.Model.Types.Record;
 
 namespace Hhs.Fuzz.Tests;
 
@@ -84,7 +81,7 @@ internal static partial class Parsers
         new("signature", ["SignedPayload.TryReadAuthor", "SignedPayload.TryReadSignature", "BoundSignature.TryReadSignature"], () => [JsonText.Write(SignedPayload.Sign(Literal.Map.Of(("a", 1)), Alice)), .. Vectors.Objects("author", "signature")], Json(literal =>
         {
             if (literal is not Literal.Map map) return Reading.No;
-            bool isSigned = SignedPayload.TryReadAuthor(map, out _), isBound = Hhs.Model.Types.Authority.BoundSignature.TryReadSignature(map, new byte[Hhs.Model.Types.Authority.BoundSignature.SignatureBytes]);
+            bool isSigned = SignedPayload.TryReadAuthor(map, out _), isBound = Hhs.Model.BoundSignature.TryReadSignature(map, new byte[Hhs.Model.BoundSignature.SignatureBytes]);
             if (!SignedPayload.TryVerify(map, Alice.PublicKey, out var why)) return Reading.Refused(why);
             return Reading.Taken(null, $"{isSigned} {isBound}");
         })) { BytesPerByte = 200, Pace = 10_000 },

@@ -1,9 +1,10 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Loop;
 using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Peer;
-using Hhs.Peer.Calls;
+using Hhs.Replicas;
 
 namespace Hhs.Fuzz.Tests;
 

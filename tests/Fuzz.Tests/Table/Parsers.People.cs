@@ -1,18 +1,13 @@
 using System.Text;
 using Akka.Configuration;
-using Hhs.Actors.Collections;
-using Hhs.Actors.Configuration;
+using Hhs.Actors;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
-using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tracker;
-using Hhs.Model.Json;
-using Hhs.Model.Types.Sealed;
-using Hhs.Node.Commands;
-using Hhs.Node.Control;
+using Hhs.Model;
+using Hhs.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Fuzz.Tests;
 

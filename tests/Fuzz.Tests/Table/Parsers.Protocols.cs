@@ -1,24 +1,9 @@
 using Hhs.Actors.Collections;
+using Hhs.Login;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Model.States;
-using Hhs.Model.Types.Sealed;
 using Hhs.Protocols;
-using Hhs.Protocols.Channel;
-using Hhs.Protocols.Doors;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Invitation;
-using Hhs.Protocols.LocalDiscovery;
-using Hhs.Protocols.Login;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Parts;
-using Hhs.Protocols.PeerExchange;
-using Hhs.Protocols.Presence;
-using Hhs.Protocols.Tracker;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Fuzz.Tests;
 

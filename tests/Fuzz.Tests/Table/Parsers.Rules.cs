@@ -1,7 +1,6 @@
 using System.Text.Json;
+using Hhs.Model;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Fuzz.Tests;
 

@@ -1,6 +1,4 @@
 using Hhs.Model;
-using Hhs.Model.Json;
-using Hhs.Model.States;
 using Hhs.Model.Tests.States.Oracle;
 using Hhs.Model.Tests.Types;
 

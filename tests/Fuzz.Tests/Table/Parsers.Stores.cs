@@ -1,15 +1,12 @@
 using System.Text;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Parts;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-using Hhs.Model.Packing;
-using Hhs.Model.Parts;
-using Hhs.Model.States;
-using Hhs.Model.Types;
-using Hhs.Peer.Store;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
 namespace Hhs.Fuzz.Tests;
 

@@ -1,18 +1,16 @@
-using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Model.States;
 using Hhs.Model.Tests.States.Oracle;
 using Hhs.Model.Tests.Types;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Register;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Fuzz.Tests;
 

@@ -1,8 +1,8 @@
 using System.Reflection;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
+using Hhs.Model;
+using Hhs.Replicas;
 
 namespace Hhs.Groups.Tests;
 

@@ -1,8 +1,9 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 using static Hhs.Groups.GroupMessage;
 
 namespace Hhs.Groups.Tests;

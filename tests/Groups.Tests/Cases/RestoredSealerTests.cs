@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups.Tests;
 
 /// <summary>The owner's device is the sealer. It is restored from a backup, and seals before it has met a member.</summary>

@@ -1,4 +1,4 @@
-using Hhs.Model.Types.Sealed;
+using Hhs.Model;
 using static Hhs.Groups.GroupMessage;
 
 namespace Hhs.Groups.Tests;

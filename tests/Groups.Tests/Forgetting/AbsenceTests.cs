@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
+using Hhs.Model;
 
 namespace Hhs.Groups.Tests.Forgetting;
 

@@ -1,4 +1,4 @@
-using Hhs.Model.Types.Sealed;
+using Hhs.Model;
 
 namespace Hhs.Groups.Tests.Forgetting;
 
@@ -191,7 +191,7 @@ public sealed class DroppingTests
         var (eve, bob) = (_network.Join("eve1"), _network.Join("bob1"));
         _network.Disconnect(bob);
         eve.Take("1", "a secret");
-        var lost = bob.Write([Model.Types.Space.SpacePayloads.Condition("Seats", "absent", "1/note")], Model.Types.Ruled.GroupPayloads.Delete("1"));
+        var lost = bob.Write([SpacePayloads.Condition("Seats", "absent", "1/note")], GroupPayloads.Delete("1"));
         _network.Settle();
         _network.Sync(Relay, bob);
         Assert.True(HasSecret(bob));

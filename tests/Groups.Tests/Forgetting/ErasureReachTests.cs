@@ -1,9 +1,7 @@
 using Hhs.Actors.Attachments;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Groups.Tests.Forgetting;
 

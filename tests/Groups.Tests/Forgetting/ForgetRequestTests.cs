@@ -1,8 +1,5 @@
-using Hhs.Model.Json;
+using Hhs.Model;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Groups.Tests;
 

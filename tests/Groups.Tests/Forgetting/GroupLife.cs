@@ -1,8 +1,6 @@
+using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Groups.Tests.Forgetting;
 

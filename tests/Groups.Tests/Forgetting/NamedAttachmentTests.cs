@@ -1,5 +1,5 @@
+using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Sealed;
 using static Hhs.Groups.GroupMessage;
 
 namespace Hhs.Groups.Tests.Forgetting;

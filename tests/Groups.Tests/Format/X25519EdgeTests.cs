@@ -1,5 +1,5 @@
 using System.Numerics;
-using Hhs.Model.Identity.Providers;
+using Hhs.Model;
 
 namespace Hhs.Groups.Tests;
 

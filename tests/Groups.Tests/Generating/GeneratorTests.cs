@@ -1,7 +1,4 @@
 using System.Globalization;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups.Tests;
 

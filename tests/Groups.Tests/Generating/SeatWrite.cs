@@ -1,9 +1,6 @@
-using Hhs.Model.Json;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
-using Hhs.Model.Hashing;
+using Hhs.Model;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
+using Hhs.Model.Json;
 
 namespace Hhs.Groups.Tests;
 

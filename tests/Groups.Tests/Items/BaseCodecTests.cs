@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Text;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Ruled;
 using static Hhs.Groups.Tests.Items.Shop;
 
 namespace Hhs.Groups.Tests.Items;

@@ -1,10 +1,7 @@
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Packing;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
 using static Hhs.Groups.Tests.Items.Shop;
 
 namespace Hhs.Groups.Tests.Items;

@@ -1,6 +1,5 @@
+using Hhs.Model;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Groups.Tests.Items;
 

@@ -2,8 +2,6 @@ using System.Text;
 using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Groups.Tests.Items;
 

@@ -1,13 +1,9 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Settling;
 using Hhs.Model.Tests.Types;
-using Hhs.Model.Types;
-using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Groups.Tests.Migrations;

@@ -1,9 +1,7 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
 using static Hhs.Groups.Tests.Migrations.RuledTown;
 
 namespace Hhs.Groups.Tests.Migrations;

@@ -1,3 +1,4 @@
+using Hhs.Model;
 using Hhs.Model.Tests;
 using Hhs.Model.Tests.Types.Sealed;
 using Hhs.Model.Types.Space;

@@ -2,8 +2,6 @@ using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Sealed;
 using static Hhs.Groups.Tests.Migrations.RuledTown;
 
 namespace Hhs.Groups.Tests.Migrations;

@@ -1,7 +1,6 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
 using static Hhs.Groups.Tests.Migrations.RuledTown;
 

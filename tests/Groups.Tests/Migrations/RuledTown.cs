@@ -1,10 +1,9 @@
 using System.Text;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Groups.Tests.Migrations;

@@ -2,9 +2,6 @@ using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
 using static Hhs.Groups.Tests.Migrations.RuledTown;
 
 namespace Hhs.Groups.Tests.Migrations;

@@ -1,6 +1,6 @@
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
 using static Hhs.Groups.GroupMessage;
 
 namespace Hhs.Groups.Tests.Replica;

@@ -1,6 +1,5 @@
 using System.Text;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
+using Hhs.Model;
 using static Hhs.Groups.GroupMessage;
 
 namespace Hhs.Groups.Tests.Replica;

@@ -2,11 +2,10 @@ using System.Runtime.CompilerServices;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Groups;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups.Tests.Replica;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Hhs.Model.Types.Sealed;
+using Hhs.Model;
 
 namespace Hhs.Groups.Tests.Replica;
 

@@ -1,7 +1,6 @@
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
 using static Hhs.Groups.Tests.RosterDraft;
 
 namespace Hhs.Groups.Tests;

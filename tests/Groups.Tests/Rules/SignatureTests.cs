@@ -1,4 +1,4 @@
-using Hhs.Model.Types.Sealed;
+using Hhs.Model;
 using static Hhs.Groups.Tests.RosterDraft;
 
 namespace Hhs.Groups.Tests;

@@ -1,7 +1,6 @@
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
 using Hhs.Protocols;
 
 namespace Hhs.Groups.Tests;
@@ -128,7 +127,7 @@ internal sealed class TestNetwork : IRandomSource
     {
         _raw.GetValueOrDefault(peer)?.OnMessage(message);
         if (_wires.Find(wire => wire.Id == peer && wire.From == from) is not { } wire) return;
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(message.Length, Actors.Objects.IGroupHost.MessageBytesMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(message.Length, Hhs.Replicas.IGroupHost.MessageBytesMax);
         OnSend?.Invoke(from, wire.To, message);
         wire.Messages.Enqueue(message);
     }

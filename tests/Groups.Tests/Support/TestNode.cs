@@ -1,10 +1,8 @@
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
 using Hhs.Protocols;
 
 namespace Hhs.Groups.Tests;

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups.Tests;
 

@@ -1,6 +1,5 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
 using Hhs.Groups.Tests.Items;
 using Hhs.Model;
 using Hhs.Model.Dag;
@@ -8,6 +7,7 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Settling;
+using Hhs.Replicas;
 
 namespace Hhs.Groups.Tests.Viewing;
 

@@ -1,12 +1,12 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Packing;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 using static Hhs.Groups.Tests.Items.Shop;
 
 namespace Hhs.Groups.Tests.Viewing;

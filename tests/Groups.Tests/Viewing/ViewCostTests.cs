@@ -1,8 +1,9 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 using static Hhs.Groups.Tests.Items.Shop;
 
 namespace Hhs.Groups.Tests.Viewing;

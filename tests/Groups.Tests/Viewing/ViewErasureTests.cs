@@ -1,9 +1,10 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Ruled;
+using Hhs.Replicas;
 using static Hhs.Groups.Tests.Items.Shop;
 
 namespace Hhs.Groups.Tests.Viewing;

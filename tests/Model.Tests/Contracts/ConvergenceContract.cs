@@ -1,7 +1,5 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Hhs.Model.Tests.Types;
-using Hhs.Model.Types;
 
 namespace Hhs.Model.Tests.Contracts;
 

@@ -1,5 +1,4 @@
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Tests.Identity;
 using Hhs.Model.Tests.Types;

@@ -1,6 +1,4 @@
 using System.Text;
-using Hhs.Model.Dag;
-using Hhs.Model.States;
 using Hhs.Model.Tests.States;
 using Hhs.Model.Tests.Types;
 

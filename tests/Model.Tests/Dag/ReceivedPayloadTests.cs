@@ -2,7 +2,6 @@ using System.Text;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 
 namespace Hhs.Model.Tests.Dag;
 

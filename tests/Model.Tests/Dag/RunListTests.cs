@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Tests.Dag;
 
 public class RunListTests

@@ -1,7 +1,6 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Packing;
 
 namespace Hhs.Model.Tests.Dag;
 

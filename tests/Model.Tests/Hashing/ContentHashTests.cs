@@ -60,7 +60,7 @@ public class ContentHashTests
         for (int spare = 1; spare < 4; spare++)
         {
             string other = text[..42] + alphabet[alphabet.IndexOf(text[42]) + spare] + "=";
-            Assert.True(Hhs.Model.Identity.ForgivingBase64.TryDecode(other, digest.Length, out byte[]? same));
+            Assert.True(Hhs.Model.ForgivingBase64.TryDecode(other, digest.Length, out byte[]? same));
             Assert.Equal(digest, same);
             Assert.False(ContentHash.TryParse(other, out var hash));
             Assert.Equal(default, hash);

@@ -1,6 +1,4 @@
 using System.Text;
-using Hhs.Model.Packing;
-using Hhs.Model.Types;
 
 namespace Hhs.Model.Tests.Types;
 

@@ -1,6 +1,4 @@
 using System.Runtime.InteropServices;
-using Hhs.Model.Identity;
-using Hhs.Model.Identity.Providers;
 
 namespace Hhs.Model.Tests.Identity;
 

@@ -1,5 +1,4 @@
 using System.Numerics;
-using Hhs.Model.Identity;
 
 namespace Hhs.Model.Tests.Identity;
 

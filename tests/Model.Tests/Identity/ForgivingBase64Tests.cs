@@ -1,5 +1,3 @@
-using Hhs.Model.Identity;
-
 namespace Hhs.Model.Tests.Identity;
 
 public class ForgivingBase64Tests

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity.Providers;
 
 namespace Hhs.Model.Tests.Identity;
 

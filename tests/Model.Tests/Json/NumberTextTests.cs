@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using FsCheck;
 using FsCheck.Fluent;
-using Hhs.Model.Json;
 
 namespace Hhs.Model.Tests.Json;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Hhs.Model.Hashing;
-using Hhs.Model.Packing;
 
 namespace Hhs.Model.Tests.Packing;
 

@@ -1,4 +1,3 @@
-using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
 
 namespace Hhs.Model.Tests.Types.Capabilities;

@@ -1,9 +1,7 @@
 using System.Text.Json;
 using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Model.Tests.Types.Capabilities;
 

@@ -1,6 +1,5 @@
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
 using static Hhs.Model.Tests.Types.Capabilities.UnsignedLog;
 

@@ -1,5 +1,4 @@
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Set;
 

@@ -1,7 +1,5 @@
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Set;
 

@@ -2,7 +2,6 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Set;
 using static Hhs.Model.Tests.Types.Capabilities.CapabilityScript;

@@ -1,5 +1,4 @@
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
 

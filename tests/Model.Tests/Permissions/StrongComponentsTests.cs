@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Capabilities;
-
 namespace Hhs.Model.Tests.Types.Capabilities;
 
 public sealed class StrongComponentsTests

@@ -77,7 +77,7 @@ public sealed class TwoRuleSetsTests
                 Entry Made(RuleSet way)
                 {
                     var authored = payload.With(SignedPayload.Author, author.KeyId.ToString());
-                    byte[] message = Hhs.Model.Types.Authority.TypeScriptSignature.MessageOf(authored, way, scope, preds);
+                    byte[] message = Hhs.Model.TypeScriptSignature.MessageOf(authored, way, scope, preds);
                     return Entry.Make(authored.With(SignedPayload.Signature, Convert.ToBase64String(author.Sign(message))), preds, way.Spelling);
                 }
             }

@@ -1,7 +1,6 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
 using static Hhs.Model.Tests.Types.Capabilities.CapabilityScript;
 

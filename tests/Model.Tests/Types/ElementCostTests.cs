@@ -1,6 +1,5 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Set;
 

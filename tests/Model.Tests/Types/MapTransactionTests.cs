@@ -1,5 +1,4 @@
 using Hhs.Model.Json;
-using Hhs.Model.Types.Record;
 
 namespace Hhs.Model.Tests.Types;
 

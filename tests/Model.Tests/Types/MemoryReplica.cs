@@ -66,7 +66,7 @@ internal sealed class MemoryReplica : IPayloadSource
     public MemoryReplica Reopen(TypeRegistry? types = null, IForeignObjects? foreign = null, IRandomSource? nonces = null)
     {
         var payloads = new Dictionary<ContentHash, Literal.Map>(_payloads);
-        return new(payloads, source => Model.Types.Replica.Reopen(Replica.Id, StoredLogs.Restore(Log, new Random(Log.Count)), source, types ?? TypeRegistry.BuiltIn, foreign, nonces));
+        return new(payloads, source => Hhs.Model.Replica.Reopen(Replica.Id, StoredLogs.Restore(Log, new Random(Log.Count)), source, types ?? TypeRegistry.BuiltIn, foreign, nonces));
     }
 
     /// <summary>The object opened anew, without the entries that are void.</summary>

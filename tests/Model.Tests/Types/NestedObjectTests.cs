@@ -5,7 +5,6 @@ using Hhs.Model.Tests.Types.Sealed;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Set;
 
 namespace Hhs.Model.Tests.Types;

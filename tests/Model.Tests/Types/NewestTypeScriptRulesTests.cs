@@ -4,7 +4,6 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Model.Tests.Types;
 

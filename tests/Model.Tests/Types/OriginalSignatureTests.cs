@@ -5,7 +5,6 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Tests.Types;
 

@@ -12,7 +12,6 @@ using Hhs.Model.Tests.Types.Ruled;
 using Hhs.Model.Tests.Types.Sealed;
 using Hhs.Model.Tests.Types.Space;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Set;
 

@@ -1,11 +1,9 @@
 using System.Runtime.CompilerServices;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Tests.Types.Capabilities;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;

@@ -1,13 +1,11 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Tests.Types.Capabilities;
 using Hhs.Model.Tests.Types.Sealed;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Set;
 
 namespace Hhs.Model.Tests.Types;

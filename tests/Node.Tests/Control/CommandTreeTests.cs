@@ -1,5 +1,3 @@
-using Hhs.Node.Commands;
-
 namespace Hhs.Node.Tests.Control;
 
 /// <summary>A node that carries out commands for years keeps nothing of them.</summary>

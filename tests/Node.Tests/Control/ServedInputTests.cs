@@ -1,6 +1,3 @@
-using Hhs.Node.Control;
-using Hhs.Node.Output;
-
 namespace Hhs.Node.Tests.Control;
 
 /// <summary>A command that a running node carries out gets its caller's input, whatever it is called and whatever other commands wait for.</summary>

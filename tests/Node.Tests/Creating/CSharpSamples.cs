@@ -1,5 +1,4 @@
 using System.Reflection;
-using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
@@ -7,6 +6,7 @@ using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Node.Tests.Creating;
 

@@ -1,11 +1,11 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
+using Hhs.Loop;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Set;
 using Hhs.Peer;
+using Hhs.Replicas;
 
 namespace Hhs.Node.Tests.Creating;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Peer;
-using Hhs.Peer.Calls;
 
 namespace Hhs.Node.Tests.Creating;
 

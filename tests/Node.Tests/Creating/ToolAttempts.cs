@@ -1,13 +1,8 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
-using Hhs.Node.Commands;
-using Hhs.Node.Commands.Objects;
-using Hhs.Node.Commands.Spaces;
+using Hhs.Replicas;
 
 namespace Hhs.Node.Tests.Creating;
 

@@ -1,5 +1,3 @@
-using Hhs.Node.Demo;
-
 namespace Hhs.Node.Tests.Demo;
 
 public sealed class GroupDemoTests

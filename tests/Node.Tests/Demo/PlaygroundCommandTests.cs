@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json;
-using Hhs.Node.Playground;
 
 namespace Hhs.Node.Tests.Commands;
 

@@ -1,6 +1,3 @@
-using Hhs.Node.Demo;
-using Hhs.Node.Demo.Nodes;
-
 namespace Hhs.Node.Tests.Demo;
 
 /// <summary>The scenarios that spaces are for, over sockets and disks, with a process killed between any two steps. They share processes and a space, and no member.</summary>

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Hhs.Node.Demo;
 
 namespace Hhs.Node.Tests.Demo;
 

@@ -1,5 +1,3 @@
-using Hhs.Node.Output;
-
 namespace Hhs.Node.Tests.Groups;
 
 /// <summary>The commands with which a group erases, and outlives its founder and its relay.</summary>

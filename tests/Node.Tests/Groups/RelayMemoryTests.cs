@@ -3,9 +3,9 @@ using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Groups;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Peer;
-using Hhs.Peer.Objects;
 
 namespace Hhs.Node.Tests.Groups;
 

@@ -1,5 +1,3 @@
-using Hhs.Node.Output;
-
 namespace Hhs.Node.Tests.Groups;
 
 /// <summary>The commands on groups with several members.</summary>

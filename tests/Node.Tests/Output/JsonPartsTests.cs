@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Tests.Output;
 

@@ -1,11 +1,13 @@
 using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
 using Hhs.Peer;
+using Hhs.Sqlite;
 
 namespace Hhs.Node.Tests.Commands;
 

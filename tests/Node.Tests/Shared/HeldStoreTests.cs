@@ -1,6 +1,6 @@
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Node.Tests.Commands;

@@ -1,6 +1,4 @@
 using System.Text;
-using Hhs.Node.Commands;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Tests.Commands;
 

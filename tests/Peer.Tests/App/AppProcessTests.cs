@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
 
 namespace Hhs.Peer.Tests.App;
 

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
 namespace Hhs.Peer.Tests.App;
 

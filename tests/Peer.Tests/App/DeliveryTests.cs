@@ -1,10 +1,8 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Peer.Calls;
 
 namespace Hhs.Peer.Tests.App;
 

@@ -1,6 +1,6 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.App;
 

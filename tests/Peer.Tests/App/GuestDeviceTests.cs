@@ -1,6 +1,8 @@
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.App;
 

@@ -1,7 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
-using Hhs.Peer.Sessions;
+using Hhs.Loop;
 
 namespace Hhs.Peer.Tests.App;
 

@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
 using Hhs.Actors.Tests;
 using Hhs.Model;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.App;
 

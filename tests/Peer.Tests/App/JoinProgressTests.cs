@@ -1,10 +1,8 @@
 using System.Threading.Channels;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
 using Hhs.Actors.Tests;
-using Hhs.Peer.Sessions;
+using Hhs.Loop;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.App;
 

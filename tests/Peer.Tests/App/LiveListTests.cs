@@ -4,6 +4,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.App;
 

@@ -1,11 +1,9 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Peer.Calls;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.App;
 

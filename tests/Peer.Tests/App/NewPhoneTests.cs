@@ -1,13 +1,11 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Peer.App;
-using Hhs.Peer.Calls;
-using Hhs.Peer.Sessions;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.App;
 

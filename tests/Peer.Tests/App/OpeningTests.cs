@@ -1,8 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
 using Hhs.Model.Identity;
-using Hhs.Peer.App;
-using Hhs.Peer.Store;
 
 namespace Hhs.Peer.Tests.App;
 

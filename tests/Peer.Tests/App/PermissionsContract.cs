@@ -1,7 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Samples;
 using Hhs.Model.Hashing;
@@ -10,6 +9,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.App;
 

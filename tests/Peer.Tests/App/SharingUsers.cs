@@ -1,9 +1,8 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Tests;
-using Hhs.Peer.Sessions;
+using Hhs.Loop;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.App;
 

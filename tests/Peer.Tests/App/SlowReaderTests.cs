@@ -1,9 +1,7 @@
 using Akka.Actor;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
-using Hhs.Actors.Tests;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.App;
 

@@ -1,6 +1,5 @@
 using System.Net.WebSockets;
 using System.Threading.Channels;
-using Hhs.Peer.App;
 
 namespace Hhs.Peer.Tests.App;
 

@@ -3,6 +3,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
+using Hhs.Replicas;
 using Microsoft.Data.Sqlite;
 
 namespace Hhs.Peer.Tests.App;

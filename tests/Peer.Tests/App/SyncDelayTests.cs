@@ -1,7 +1,7 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
 using Hhs.Model.Identity;
-using Hhs.Peer.Sessions;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.App;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.App;
 

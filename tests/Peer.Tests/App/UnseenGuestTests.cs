@@ -2,8 +2,10 @@ using System.Security.Cryptography;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
 using Hhs.Model.Identity;
 using Hhs.Peer.Sessions;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.App;
 

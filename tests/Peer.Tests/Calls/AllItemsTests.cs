@@ -1,9 +1,7 @@
-using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Tests;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Json;
-using Hhs.Peer;
-using Hhs.Peer.Calls;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Calls;
 

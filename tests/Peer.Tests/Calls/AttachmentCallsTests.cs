@@ -1,13 +1,10 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
-using Hhs.Peer.Tests.Store;
+using Hhs.Loop;
 using Hhs.Model;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Register;
-using Hhs.Peer;
-using Hhs.Peer.Calls;
-using Hhs.Peer.Store;
+using Hhs.Peer.Tests.Store;
 
 namespace Hhs.Peer.Tests.Calls;
 

@@ -1,8 +1,7 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Parts;
-using Hhs.Actors.Tests;
-using Hhs.Peer;
+using Hhs.Loop;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Calls;
 

@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
-using Hhs.Actors.Journal;
-using Hhs.Peer;
-using Hhs.Peer.Calls;
+using Hhs.Loop;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Calls;
 

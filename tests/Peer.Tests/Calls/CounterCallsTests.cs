@@ -2,7 +2,6 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Model.Json;
-using Hhs.Peer.Calls;
 
 namespace Hhs.Peer.Tests.Calls;
 

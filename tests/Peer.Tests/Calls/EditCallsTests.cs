@@ -1,14 +1,13 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Text;
-using Hhs.Peer;
-using Hhs.Peer.Calls;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Calls;
 

@@ -1,8 +1,7 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Loop;
 using Hhs.Model.Json;
-using Hhs.Peer;
-using Hhs.Peer.Calls;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Calls;
 

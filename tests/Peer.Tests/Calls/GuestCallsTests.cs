@@ -1,10 +1,10 @@
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Private;
+using Hhs.Loop;
 using Hhs.Model.Json;
-using Hhs.Peer;
-using Hhs.Peer.Calls;
 
 namespace Hhs.Peer.Tests.Calls;
 
@@ -72,7 +72,7 @@ public sealed class GuestCallsTests
     {
         await using var relay = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = true } });
         await using var bob = await HhsNode.StartAsync(new HhsSettings());
-        await using var tab = new LoopPeer(new Actors.Journal.MemoryJournal(), WebSocketFrames.ConnectAsync);
+        await using var tab = new LoopPeer(new Hhs.Replicas.MemoryJournal(), WebSocketFrames.ConnectAsync);
         tab.AddPeer(relay.Address());
         var made = (Literal.Map)await CallTable.InvokeAsync(tab, "peer.create", Literal.Map.Of(("type", "text"), ("private", true)));
         var about = Literal.Map.Of(("id", made["id"]!));

@@ -1,13 +1,10 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Sealed;
-using Hhs.Peer;
-using Hhs.Peer.Calls;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Calls;
 

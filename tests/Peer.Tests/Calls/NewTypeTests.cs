@@ -1,9 +1,8 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Tests.Samples;
+using Hhs.Loop;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Peer;
-using Hhs.Peer.Calls;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Calls;
 

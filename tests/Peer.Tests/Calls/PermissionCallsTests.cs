@@ -1,10 +1,10 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Peer.Calls;
 using Hhs.Peer.Tests.App;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Calls;
 

@@ -1,6 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Calls;
 

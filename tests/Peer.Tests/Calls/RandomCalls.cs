@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Json;
-using Hhs.Peer;
-using Hhs.Peer.Calls;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Calls;
 

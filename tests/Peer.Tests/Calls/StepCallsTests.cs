@@ -1,7 +1,6 @@
-using Hhs.Actors.Journal;
+using Hhs.Loop;
 using Hhs.Model.Json;
-using Hhs.Peer;
-using Hhs.Peer.Calls;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Calls;
 

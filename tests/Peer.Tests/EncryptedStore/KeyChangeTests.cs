@@ -1,6 +1,8 @@
 using System.IO.Compression;
 using Hhs.Actors.Journal;
 using Hhs.Peer.Tests.App;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
 namespace Hhs.Peer.Tests.EncryptedStore;
 

@@ -1,5 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Peer.Tests.App;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
 namespace Hhs.Peer.Tests.EncryptedStore;
 

@@ -1,8 +1,8 @@
 using Hhs.Actors.Audiences;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Loop;
 using Hhs.Model.Identity;
-using Hhs.Peer;
+using Hhs.Replicas;
 using Hhs.Tests.Contracts;
 
 namespace Hhs.Peer.Tests.LocalDevice;

@@ -1,5 +1,7 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Types.Attachments;
+using Hhs.Model;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 using Hhs.Tests.Contracts;
 
 namespace Hhs.Peer.Tests.Compatibility;

@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Peer.App;
 using Hhs.Peer.Tests.App;
+using Hhs.Replicas;
 using Hhs.Tests.Contracts;
 
 namespace Hhs.Peer.Tests.Compatibility;

@@ -1,8 +1,9 @@
 using Hhs.Actors.Journal;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
-using Hhs.Peer.App;
-using Hhs.Peer.Store;
 using Hhs.Peer.Tests.App;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 using Hhs.Tests.Contracts;
 
 namespace Hhs.Peer.Tests.Compatibility;

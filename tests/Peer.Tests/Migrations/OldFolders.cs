@@ -1,11 +1,11 @@
 using Hhs.Actors.Journal;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-using Hhs.Model.Types.Attachments;
-using Hhs.Peer.App;
-using Hhs.Peer.Store;
 using Hhs.Peer.Tests.App;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 using Hhs.Tests.Contracts;
 
 namespace Hhs.Peer.Tests.Compatibility;

@@ -1,7 +1,9 @@
 using Hhs.Actors.Journal;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Set;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Objects;
 

@@ -1,15 +1,14 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Capabilities;
-using Hhs.Peer;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Objects;
 

@@ -1,8 +1,8 @@
-using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Loop;
 using Hhs.Model.Json;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Objects;
 

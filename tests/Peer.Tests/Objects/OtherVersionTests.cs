@@ -1,9 +1,10 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Protocols.Mux;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Objects;
 

@@ -1,11 +1,11 @@
 using Hhs.Actors.Discovery;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Set;
-using Hhs.Peer;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Objects;
 

@@ -1,8 +1,8 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
+using Hhs.Loop;
 using Hhs.Model.Dag;
 using Hhs.Model.Types.Log;
-using Hhs.Peer.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Objects;
 

@@ -1,7 +1,8 @@
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -9,7 +10,8 @@ using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Record;
-using Hhs.Protocols.Sync;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Objects;
 

@@ -1,9 +1,9 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
 using Hhs.Model.Settling;
-using Hhs.Peer;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Objects;
 

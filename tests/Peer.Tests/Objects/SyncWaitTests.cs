@@ -1,15 +1,16 @@
 using System.Reflection;
 using System.Threading.Channels;
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
-using Hhs.Peer.Tests.Attachments.Storage;
+using Hhs.Loop;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Log;
-using Hhs.Peer;
+using Hhs.Peer.Tests.Attachments.Storage;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Objects;
 
@@ -120,7 +121,7 @@ public sealed class SyncWaitTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => endless);
     }
 
-    private SyncProgress Progress => ((Peer.Objects.FullCopyDriver)_ann.Replicas.GetOrOpen(_anns.Id)).Sync!.ProgressAt(_ann.Loop.Now);
+    private SyncProgress Progress => ((FullCopyDriver)_ann.Replicas.GetOrOpen(_anns.Id)).Sync!.ProgressAt(_ann.Loop.Now);
 
     private void Connect()
     {

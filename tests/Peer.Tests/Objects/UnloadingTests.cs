@@ -1,11 +1,12 @@
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Log;
-using Hhs.Peer.Sessions;
 using Hhs.Peer.Tests.App;
 using Hhs.Peer.Tests.Store;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Objects;
 

@@ -1,13 +1,11 @@
 using System.Threading.Channels;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Log;
-using Hhs.Peer;
-using Hhs.Peer.Sessions;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Originals;
 

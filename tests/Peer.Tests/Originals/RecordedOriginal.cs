@@ -1,14 +1,11 @@
 using System.Text;
 using System.Text.Json;
 using System.Threading.Channels;
-using Hhs.Actors.Settings;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Peer.Sessions;
-using Hhs.Protocols.Channel;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Originals;
 

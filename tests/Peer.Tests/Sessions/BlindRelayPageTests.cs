@@ -1,15 +1,11 @@
 using System.Net.WebSockets;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Peer;
-using Hhs.Peer.Calls;
-using Hhs.Peer.Sessions;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Sessions;
 

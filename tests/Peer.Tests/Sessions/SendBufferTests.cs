@@ -1,4 +1,4 @@
-using Hhs.Peer.Sessions;
+using Hhs.Loop;
 
 namespace Hhs.Peer.Tests.Sessions;
 

@@ -1,9 +1,9 @@
 using System.IO.Compression;
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
-using Hhs.Peer.Store;
+using Hhs.Replicas;
 using Hhs.Tests.Contracts;
 using static Hhs.Tests.Contracts.SampleLog;
 

@@ -1,4 +1,6 @@
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 using Hhs.Tests.Contracts;
 using static Hhs.Tests.Contracts.SampleLog;
 

@@ -1,4 +1,5 @@
-using Hhs.Actors.Journal;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
 namespace Hhs.Peer.Tests.Store;
 

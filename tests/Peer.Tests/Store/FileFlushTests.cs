@@ -1,4 +1,4 @@
-using Hhs.Actors.Journal;
+using Hhs.Replicas;
 using Microsoft.Win32.SafeHandles;
 
 namespace Hhs.Peer.Tests.Store;

@@ -1,6 +1,6 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Peer.Store;
+using Hhs.Loop;
 using Hhs.Tests.Contracts;
 using static Hhs.Tests.Contracts.SampleLog;
 

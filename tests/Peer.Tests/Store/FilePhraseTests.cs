@@ -1,9 +1,8 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Private;
+using Hhs.Loop;
 using Hhs.Model.Identity;
-using Hhs.Peer.Store;
+using Hhs.Replicas;
 using static Hhs.Tests.Contracts.SampleLog;
 
 namespace Hhs.Peer.Tests.Store;

@@ -1,4 +1,4 @@
-using Hhs.Peer.Store;
+using Hhs.Loop;
 
 namespace Hhs.Peer.Tests.Store;
 

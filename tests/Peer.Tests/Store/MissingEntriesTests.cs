@@ -1,8 +1,7 @@
 using Hhs.Actors.Journal;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Peer.Calls;
-using Hhs.Peer.Store;
 using Hhs.Tests.Contracts;
 using static Hhs.Tests.Contracts.SampleLog;
 

@@ -1,9 +1,9 @@
 using Hhs.Actors.Journal;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-using Hhs.Model.Types.Attachments;
-using Hhs.Peer.Store;
+using Hhs.Replicas;
 using Hhs.Tests.Contracts;
 
 namespace Hhs.Peer.Tests.Store;

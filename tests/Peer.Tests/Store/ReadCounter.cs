@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using Hhs.Actors.Journal;
 using Hhs.Model.Hashing;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Store;
 

@@ -1,8 +1,10 @@
 using Hhs.Actors.Journal;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Peer.Store;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Store;
 

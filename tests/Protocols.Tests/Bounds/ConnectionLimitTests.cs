@@ -1,6 +1,5 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Hhs.Protocols.Tracker;
 
 namespace Hhs.Protocols.Tests.Bounds;
 

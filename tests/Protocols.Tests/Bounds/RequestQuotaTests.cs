@@ -1,5 +1,3 @@
-using Hhs.Protocols.Tracker;
-
 namespace Hhs.Protocols.Tests.Bounds;
 
 public sealed class RequestQuotaTests

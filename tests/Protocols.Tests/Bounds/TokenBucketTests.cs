@@ -1,5 +1,3 @@
-using Hhs.Protocols.Bounds;
-
 namespace Hhs.Protocols.Tests.Bounds;
 
 public sealed class TokenBucketTests

@@ -1,7 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Hhs.Model.Identity;
-using Hhs.Protocols.Channel;
+using Hhs.Model;
 
 namespace Hhs.Protocols.Tests.Channel;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Hhs.Model;
-using Hhs.Protocols.Channel;
 
 namespace Hhs.Protocols.Tests.Channel;
 

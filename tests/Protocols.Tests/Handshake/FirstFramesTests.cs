@@ -1,7 +1,3 @@
-using Hhs.Protocols.Channel;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Mux;
-
 namespace Hhs.Protocols.Tests.Handshake;
 
 /// <summary>Handshake, channel and negotiation driven as a session drives them.</summary>

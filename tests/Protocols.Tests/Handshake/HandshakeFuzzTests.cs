@@ -1,5 +1,3 @@
-using Hhs.Protocols.Handshake;
-
 namespace Hhs.Protocols.Tests.Handshake;
 
 public class HandshakeFuzzTests

@@ -1,6 +1,5 @@
 using Hhs.Model;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Handshake;
 
 namespace Hhs.Protocols.Tests.Handshake;
 

@@ -1,8 +1,6 @@
 using System.Text;
 using Hhs.Model;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Channel;
-using Hhs.Protocols.Handshake;
 
 namespace Hhs.Protocols.Tests.Handshake;
 

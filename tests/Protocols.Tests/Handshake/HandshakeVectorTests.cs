@@ -1,8 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using Hhs.Model;
-using Hhs.Protocols.Channel;
-using Hhs.Protocols.Handshake;
 
 namespace Hhs.Protocols.Tests.Handshake;
 

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Hhs.Protocols.Handshake;
 
 namespace Hhs.Protocols.Tests.Handshake;
 

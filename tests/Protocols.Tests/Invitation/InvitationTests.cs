@@ -3,7 +3,6 @@ using FsCheck.Fluent;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Invitation;
 
 namespace Hhs.Protocols.Tests.Invitation;
 

@@ -1,6 +1,4 @@
 using System.Text;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Pool;
 
 namespace Hhs.Protocols.Tests.Mux;
 

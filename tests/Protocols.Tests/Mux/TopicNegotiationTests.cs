@@ -1,5 +1,4 @@
 using Hhs.Model;
-using Hhs.Protocols.Mux;
 
 namespace Hhs.Protocols.Tests.Mux;
 

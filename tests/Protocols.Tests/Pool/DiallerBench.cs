@@ -1,7 +1,6 @@
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Pool;
 using Hhs.Protocols.Tests.Sync;
 
 namespace Hhs.Protocols.Tests.Pool;

@@ -1,5 +1,4 @@
 using Hhs.Model;
-using Hhs.Protocols.Pool;
 using static Hhs.Protocols.Tests.Pool.DiallerBench;
 
 namespace Hhs.Protocols.Tests.Pool;

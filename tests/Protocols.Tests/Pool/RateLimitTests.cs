@@ -1,5 +1,3 @@
-using Hhs.Protocols.Pool;
-
 namespace Hhs.Protocols.Tests.Pool;
 
 /// <summary>What counts time: charges, dials, pings.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Protocols.Session;
-
 namespace Hhs.Protocols.Tests.Session;
 
 public sealed class InterestQueueTests

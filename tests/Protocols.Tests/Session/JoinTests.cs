@@ -1,7 +1,5 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Session;
 
 namespace Hhs.Protocols.Tests.Session;
 

@@ -1,8 +1,5 @@
 using System.Text;
 using Hhs.Model;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Session;
 
 namespace Hhs.Protocols.Tests.Session;
 

@@ -1,8 +1,5 @@
 using Hhs.Model;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Pool;
 using Hhs.Protocols.Relay;
-using Hhs.Protocols.Session;
 
 namespace Hhs.Protocols.Tests.Session;
 

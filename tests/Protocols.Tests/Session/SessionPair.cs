@@ -3,10 +3,6 @@ using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Pool;
-using Hhs.Protocols.Session;
 
 namespace Hhs.Protocols.Tests.Session;
 

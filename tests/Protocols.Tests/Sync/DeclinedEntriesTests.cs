@@ -1,7 +1,5 @@
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Tests.Sync;
 

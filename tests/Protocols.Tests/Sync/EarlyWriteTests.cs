@@ -1,5 +1,4 @@
 using Hhs.Model.Dag;
-using Hhs.Protocols.Sync;
 
 namespace Hhs.Protocols.Tests.Sync;
 

@@ -2,7 +2,6 @@ using System.Text;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Tests.Sync;
 

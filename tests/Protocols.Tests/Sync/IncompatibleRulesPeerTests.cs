@@ -1,9 +1,7 @@
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tests.Wire;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Tests.Sync;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Protocols.Sync;
 
 namespace Hhs.Protocols.Tests.Sync;
 

@@ -1,10 +1,8 @@
 using System.Text;
-using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tests.Wire;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Tests.Sync;
 

@@ -1,5 +1,3 @@
-using Hhs.Protocols.Sync;
-
 namespace Hhs.Protocols.Tests.Sync;
 
 /// <summary>A peer joins again while the object is still checking or storing its entries.</summary>

@@ -1,6 +1,5 @@
 using Hhs.Model.Dag;
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Tests.Sync;
 

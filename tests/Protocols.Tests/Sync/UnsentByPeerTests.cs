@@ -1,5 +1,3 @@
-using Hhs.Protocols.Sync;
-
 namespace Hhs.Protocols.Tests.Sync;
 
 public class UnsentByPeerTests

@@ -3,9 +3,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tests.Wire;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Tests.Sync;
 

@@ -2,8 +2,6 @@ using System.Text.Json;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Tests.Wire;
 

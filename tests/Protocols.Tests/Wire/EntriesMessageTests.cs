@@ -3,7 +3,6 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Protocols.Tests.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Tests.Wire;
 

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Tests.Wire;
 

@@ -2,7 +2,6 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Simulation.Tests.Gossip;
 

@@ -1,3 +1,4 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Tests.Contracts;

@@ -1,17 +1,15 @@
 using System.Diagnostics;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Parts;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Protocols;
-using Hhs.Protocols.Parts;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tests;
 using Hhs.Protocols.Tests.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Parts;
 

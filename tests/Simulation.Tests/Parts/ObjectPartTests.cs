@@ -1,7 +1,7 @@
 using Hhs.Actors.Parts;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
-using Hhs.Model.States;
 using Hhs.Model.Tests.Contracts;
 using Hhs.Model.Tests.Parts;
 using Hhs.Model.Tests.States.Oracle;

@@ -1,13 +1,10 @@
 using System.Diagnostics;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Protocols;
-using Hhs.Protocols.Parts;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tests;
 using Hhs.Protocols.Tests.Parts;
 using Hhs.Protocols.Tests.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Simulation.Tests.Parts;
 

@@ -1,7 +1,6 @@
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols;
-using Hhs.Protocols.Parts;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tests.Parts;
 

@@ -3,15 +3,14 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Loop;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
-using Hhs.Model.Types.Sealed;
-using Hhs.Peer;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers;
 

@@ -1,6 +1,6 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Model.Hashing;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers;
 

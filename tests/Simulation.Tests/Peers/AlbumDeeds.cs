@@ -1,5 +1,5 @@
+using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Simulation.Tests.Peers;
 

@@ -1,7 +1,6 @@
-using Hhs.Actors.Attachments;
+using Hhs.Loop;
 using Hhs.Model;
-using Hhs.Peer;
-using Hhs.Peer.Sessions;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers;
 

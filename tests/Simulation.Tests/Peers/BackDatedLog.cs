@@ -1,11 +1,10 @@
-using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Tests.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers;
 

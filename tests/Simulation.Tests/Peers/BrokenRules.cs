@@ -1,8 +1,8 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Tests.Types;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;

@@ -1,6 +1,6 @@
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Model.Tests;
-using Hhs.Peer.Objects;
 
 namespace Hhs.Simulation.Tests.Peers;
 

@@ -1,9 +1,7 @@
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers;
 

@@ -1,12 +1,10 @@
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.States;
 using Hhs.Model.Tests.Types;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Sealed;
-using Hhs.Peer.Objects;
 
 namespace Hhs.Simulation.Tests.Peers;
 

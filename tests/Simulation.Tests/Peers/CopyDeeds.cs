@@ -1,5 +1,4 @@
 using Hhs.Model;
-using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Simulation.Tests.Peers;

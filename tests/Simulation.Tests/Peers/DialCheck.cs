@@ -1,4 +1,4 @@
-using Hhs.Peer;
+using Hhs.Loop;
 using Hhs.Peer.Sessions;
 
 namespace Hhs.Simulation.Tests.Peers;

@@ -1,10 +1,10 @@
 using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Tests.States.Oracle;
-using Hhs.Model.Types;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers;
 
@@ -151,7 +151,7 @@ internal sealed class Diary
 
     /// <summary>Somebody says by his words that a device is lost.</summary>
     public void Strike(HonestPeer at, MemberSecret person, string device) =>
-        at.Write(Id, new MemberMessages.Decide(new AccessChange.Strikes(Model.Types.Sealed.DeviceRevocation.Create(person, device))) { By = person });
+        at.Write(Id, new MemberMessages.Decide(new AccessChange.Strikes(DeviceRevocation.Create(person, device))) { By = person });
 
     /// <summary>An owner has a look at who may do what, and puts that right: once is enough when all is known.</summary>
     public void Tend()
@@ -208,7 +208,7 @@ internal sealed class Diary
     public Card CardOf(HonestPeer peer) => Card.Create(PersonOf(peer), Household.KeysOf(peer)[^1]);
 
     private ContentHash Create(Literal.Map inner, IEnumerable<MemberSecret> owners, byte[] salt) =>
-        Founder.Create(PrivateWriter.Create(inner, Household.KeysOf(Founder)[^1], [.. owners.Select(Model.Types.Sealed.Owner.Create)], CardOf(Founder), salt));
+        Founder.Create(PrivateWriter.Create(inner, Household.KeysOf(Founder)[^1], [.. owners.Select(Hhs.Model.Owner.Create)], CardOf(Founder), salt));
 
     // The owner types the phrase again, as 'hhs show' advises. Only where no honest disk has the key: else a device has to hand it over.
     private bool IsKeyOnPaperAlone(PrivateObject obj)

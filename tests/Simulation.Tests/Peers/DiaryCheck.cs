@@ -1,9 +1,8 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.States;
 using Hhs.Model.Tests.Types.Sealed;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Simulation.Tests.Peers;
 

@@ -6,7 +6,6 @@ using Hhs.Model.Json;
 using Hhs.Model.Tests.Types;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Set;
 using Hhs.Protocols.Tests.Sync;
 using MemoryReplica = Hhs.Model.Tests.Types.MemoryReplica;
 

@@ -1,7 +1,6 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
+using Hhs.Model;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers;
 

@@ -1,8 +1,6 @@
-using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
+using Hhs.Model;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers;
 

@@ -1,22 +1,17 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Parts;
-using Hhs.Actors.Private;
+using Hhs.Loop;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Tests;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Authority;
-using Hhs.Peer;
-using Hhs.Peer.Objects;
-using Hhs.Peer.Sessions;
-using Hhs.Peer.Store;
-using Hhs.Protocols.Mux;
+using Hhs.Protocols;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tests.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers;
 

@@ -1,17 +1,13 @@
 using Hhs.Actors.Mesh;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Peer.Sessions;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Parts;
-using Hhs.Protocols.Pool;
-using Hhs.Protocols.Session;
+using Hhs.Protocols;
 using Hhs.Protocols.Tests.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Simulation.Tests.Peers;
 
@@ -99,7 +95,7 @@ internal abstract class HostilePeer(PeerWorld world, string name, int seed, Team
     }
 
     /// <summary>What an honest peer has of an object now.</summary>
-    protected Model.Types.Replica? Peek(ContentHash id) => world.Honest.Where(peer => peer.IsUp).Select(peer => peer.Find(id)?.Replica).FirstOrDefault(replica => replica?.Object is not null);
+    protected Hhs.Model.Replica? Peek(ContentHash id) => world.Honest.Where(peer => peer.IsUp).Select(peer => peer.Find(id)?.Replica).FirstOrDefault(replica => replica?.Object is not null);
 
     protected ContentHash Invented()
     {

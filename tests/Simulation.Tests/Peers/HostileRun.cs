@@ -1,4 +1,3 @@
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Tests.Sync;
 using Hhs.Simulation.Tests.Peers.Groups;

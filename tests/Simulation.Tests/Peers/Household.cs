@@ -1,8 +1,8 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
+using Hhs.Model;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Tests.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers;
 

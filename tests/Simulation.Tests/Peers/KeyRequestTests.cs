@@ -1,10 +1,9 @@
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers;
 

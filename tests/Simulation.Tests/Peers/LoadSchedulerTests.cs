@@ -1,14 +1,13 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Text;
-using Hhs.Peer;
-using Hhs.Peer.Objects;
 using Hhs.Peer.Tests;
 using Hhs.Peer.Tests.Store;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tests.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers;
 

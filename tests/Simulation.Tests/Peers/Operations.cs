@@ -1,5 +1,6 @@
 using System.Globalization;
 using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -10,10 +11,8 @@ using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;
-using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
 

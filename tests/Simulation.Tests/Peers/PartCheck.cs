@@ -1,11 +1,9 @@
-using Hhs.Actors.Parts;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.States;
 using Hhs.Model.Tests.Parts;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Authority;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers;
 

@@ -1,9 +1,7 @@
 using Hhs.Actors.Attachments;
-using Hhs.Actors.Mesh;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types;
-using Hhs.Peer;
-using Hhs.Peer.Sessions;
 
 namespace Hhs.Simulation.Tests.Peers;
 

@@ -12,6 +12,7 @@ using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Set;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers;
 

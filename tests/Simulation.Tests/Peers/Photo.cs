@@ -1,8 +1,8 @@
 using Hhs.Actors.Attachments;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Simulation.Tests.Peers;
 

@@ -1,11 +1,11 @@
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Private;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Tests.States.Oracle;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers;
 

@@ -1,8 +1,7 @@
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
 namespace Hhs.Simulation.Tests.Peers;
 

@@ -1,11 +1,11 @@
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Text;
 using Hhs.Protocols.Tests.Sync;
+using Hhs.Replicas;
 using static Hhs.Simulation.Tests.Peers.BackDatedLog;
 
 namespace Hhs.Simulation.Tests.Peers;

@@ -1,9 +1,7 @@
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Simulation.Tests.Peers;

@@ -1,9 +1,7 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
+using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Sealed;
-using Hhs.Model.States;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers;
 

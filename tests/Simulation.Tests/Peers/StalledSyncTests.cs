@@ -1,9 +1,8 @@
-using Hhs.Actors.Mesh;
+using Hhs.Actors;
 using Hhs.Actors.Objects;
+using Hhs.Login;
 using Hhs.Peer;
-using Hhs.Peer.Login;
-using Hhs.Protocols.Login;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 using Hhs.Simulation.Tests.Peers.Login;
 
 namespace Hhs.Simulation.Tests.Peers;

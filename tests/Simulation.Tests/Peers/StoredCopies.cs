@@ -1,9 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types;
-using Hhs.Peer.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers;
 

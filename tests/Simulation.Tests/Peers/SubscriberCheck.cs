@@ -1,9 +1,9 @@
 using Hhs.Actors.Objects;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Sealed;
-using Hhs.Peer.Objects;
 
 namespace Hhs.Simulation.Tests.Peers;
 

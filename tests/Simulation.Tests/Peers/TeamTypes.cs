@@ -1,7 +1,6 @@
+using Hhs.Model;
 using Hhs.Model.Tests.States.Oracle;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Set;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Simulation.Tests.Peers;
 

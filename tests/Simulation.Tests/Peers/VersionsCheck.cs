@@ -1,6 +1,6 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types;
 
 namespace Hhs.Simulation.Tests.Peers;
 

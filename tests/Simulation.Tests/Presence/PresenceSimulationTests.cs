@@ -1,5 +1,5 @@
 using System.Text;
-using Hhs.Protocols.Presence;
+using Hhs.Protocols;
 using Hhs.Protocols.Tests.Presence;
 
 namespace Hhs.Simulation.Tests.Presence;

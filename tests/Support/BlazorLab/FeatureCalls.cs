@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Tests.Samples;
 using Hhs.Groups;
 using Hhs.Model.Types.Authority;

@@ -1,5 +1,6 @@
-using Hhs.Actors.Journal;
 using Hhs.Peer;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
 namespace Hhs.CipherProgram;
 

@@ -1,6 +1,5 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Spaces;
 using Hhs.Peer;
 
 namespace Hhs.CipherProgram;

@@ -1,8 +1,7 @@
+using Hhs.Actors;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -11,6 +10,7 @@ using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Log;
+using Hhs.Replicas;
 
 namespace Hhs.Tests.Contracts;
 
@@ -270,7 +270,7 @@ public abstract class DeviceContract : IAsyncLifetime
     private static string Naming(ContentHash id, HhsNode only)
     {
         Assert.True(ObjectInvitations.TryWrite(id, "", only.KeyId.Hash, [only.Address()], [], out byte[] bytes, out string why), why);
-        return Protocols.Invitation.InvitationUri.Write(bytes);
+        return Hhs.Protocols.InvitationUri.Write(bytes);
     }
 
     private static async Task<ObjectHandle> HandleAsync(IReplicatedMap<string> map) => (await map.RecordAsync()).Object;

@@ -1,8 +1,9 @@
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Model;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 using static Hhs.Tests.Contracts.SampleLog;
 
 namespace Hhs.Tests.Contracts;

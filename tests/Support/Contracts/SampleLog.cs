@@ -1,5 +1,6 @@
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;

@@ -1,5 +1,6 @@
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 using static Hhs.Tests.Contracts.SampleLog;
 
 namespace Hhs.Tests.Contracts;

@@ -1,9 +1,11 @@
 using System.Text;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Journal.Postgres;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Sqlite;
 
 // Appends to a journal until it is killed, and says which entries were acknowledged: one line "<object> <entry>" each,
 // after a line "ready". A store is a file, or a connection string and a schema. Each start continues where the journal says that it ended.

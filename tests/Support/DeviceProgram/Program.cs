@@ -4,7 +4,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.DeviceProgram;
-using Hhs.Model.Identity;
+using Hhs.Model;
 using Hhs.Peer;
 
 // An app with one map and a group. Arguments: its folder, then its relays. It reads a command from each line, and answers with one line.

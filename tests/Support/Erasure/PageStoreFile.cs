@@ -1,8 +1,8 @@
 using System.IO.Compression;
 using System.Runtime.InteropServices;
 using Hhs.Actors.Journal;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
-using Hhs.Peer.Store;
 using Hhs.Peer.Tests.Store;
 
 namespace Hhs.Tests;

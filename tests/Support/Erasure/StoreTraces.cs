@@ -2,7 +2,7 @@ using System.Data.Common;
 using System.IO.Compression;
 using System.Text;
 using Hhs.Actors.Attachments;
-using Hhs.Model.Types.Attachments;
+using Hhs.Model;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 

@@ -1,7 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
-using Hhs.Cluster.Wire;
+using Hhs.Cluster;
 
 namespace Hhs.Tests;
 

@@ -1,8 +1,9 @@
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Groups;
 using Hhs.Groups.Tests;
 using Hhs.Model.Dag;
+using Hhs.Sqlite;
 
 namespace Hhs.Bench.GroupAims;
 

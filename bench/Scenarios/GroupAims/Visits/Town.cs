@@ -1,4 +1,4 @@
-using Hhs.Model.Types.Ruled;
+using Hhs.Model;
 
 namespace Hhs.Bench.GroupAims;
 

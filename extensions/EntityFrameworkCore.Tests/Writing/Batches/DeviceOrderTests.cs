@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
+using Hhs.Replicas;
 using static Hhs.EntityFrameworkCore.Tests.Writing.TestEntry;
 
 namespace Hhs.EntityFrameworkCore.Tests.Writing;

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
 namespace Hhs.EntityFrameworkCore;
 

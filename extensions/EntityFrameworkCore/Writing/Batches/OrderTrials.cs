@@ -1,5 +1,5 @@
 using System.Runtime.ExceptionServices;
-using Hhs.Actors.Objects;
+using Hhs.Login;
 
 namespace Hhs.EntityFrameworkCore;
 

@@ -1,4 +1,4 @@
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
 namespace Hhs.EntityFrameworkCore;
 

@@ -4,6 +4,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.GatedLog;
 
 namespace Hhs.Hosting.Tests.Login;

@@ -1,5 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.GatedLog;
 
 namespace Hhs.Hosting.Tests.Login;

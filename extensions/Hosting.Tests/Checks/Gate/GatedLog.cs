@@ -1,7 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Objects;
+using Hhs.Login;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -10,6 +11,7 @@ using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Log;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login;
 

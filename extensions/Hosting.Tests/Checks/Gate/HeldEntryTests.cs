@@ -1,5 +1,5 @@
-using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.GatedLog;
 
 namespace Hhs.Hosting.Tests.Login;

@@ -1,10 +1,12 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
+using Hhs.Login;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.GatedLog;
 
 namespace Hhs.Hosting.Tests.Login;

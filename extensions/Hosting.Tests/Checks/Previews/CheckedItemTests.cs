@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
+using Hhs.Login;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 using static Hhs.Hosting.Tests.Login.Previews.PreviewedRecord;
 

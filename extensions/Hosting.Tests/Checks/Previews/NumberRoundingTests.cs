@@ -1,6 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Hhs.Actors.Collections;
+using Hhs.Login;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.Previews.PreviewedRecord;
 
 namespace Hhs.Hosting.Tests.Login.Previews;

@@ -1,8 +1,10 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.Previews.PreviewedRecord;
 
 namespace Hhs.Hosting.Tests.Login.Previews;

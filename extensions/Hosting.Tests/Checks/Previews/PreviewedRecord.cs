@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
@@ -12,6 +11,7 @@ using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login.Previews;
 

@@ -2,7 +2,8 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
-using Hhs.Actors.Collections;
+using Hhs.Login;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.Previews.PreviewedRecord;
 
 namespace Hhs.Hosting.Tests.Login.Previews;

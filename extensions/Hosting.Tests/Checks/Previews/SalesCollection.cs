@@ -1,7 +1,8 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
+using Hhs.Login;
 using Hhs.Model.Json;
-using Hhs.Peer;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.Previews.RandomSales;
 
 namespace Hhs.Hosting.Tests.Login.Previews;

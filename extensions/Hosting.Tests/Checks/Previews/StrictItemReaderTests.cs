@@ -2,7 +2,9 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
+using Hhs.Login;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.Previews.PreviewedRecord;
 
 namespace Hhs.Hosting.Tests.Login.Previews;

@@ -1,7 +1,6 @@
-using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Dag;
-using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 using static Hhs.Hosting.Tests.Login.Previews.PreviewedRecord;
 
 namespace Hhs.Hosting.Tests.Login.Previews;

@@ -1,10 +1,11 @@
 using System.Security.Claims;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
+using Hhs.Login;
 using Hhs.Peer;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
-using static Hhs.Protocols.Login.LoginMessage;
+using static Hhs.Login.LoginMessage;
 
 namespace Hhs.Hosting.Tests.Login.ManyCollections;
 

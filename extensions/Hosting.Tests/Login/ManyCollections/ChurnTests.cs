@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using System.Security.Claims;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
+using Hhs.Login;
 using Hhs.Peer;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login.ManyCollections;
 

@@ -2,12 +2,12 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Hosting.Configuration;
+using Hhs.Actors;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
 using Hhs.Cluster;
 using Hhs.Model.Identity;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
+using Hhs.Replicas;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 

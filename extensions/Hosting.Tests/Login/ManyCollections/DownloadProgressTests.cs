@@ -1,7 +1,6 @@
 using Hhs.Actors.Collections;
+using Hhs.Login;
 using Hhs.Peer;
-using Hhs.Peer.Calls;
-using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting.Tests.Login.ManyCollections;
 

@@ -2,11 +2,10 @@ using System.Reflection;
 using System.Security.Cryptography;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
+using Hhs.Login;
 using Hhs.Model.Hashing;
 using Hhs.Peer.Tests.Store;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login.ManyCollections;
 

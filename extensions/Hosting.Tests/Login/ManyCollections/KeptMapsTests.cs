@@ -1,10 +1,13 @@
 using System.Security.Claims;
 using System.Text.Json.Serialization;
+using Hhs.Actors;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Login;
 using Hhs.Model.Json;
 using Hhs.Peer;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login.ManyCollections;

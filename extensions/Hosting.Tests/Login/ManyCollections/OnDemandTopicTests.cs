@@ -7,6 +7,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login.ManyCollections;

@@ -1,6 +1,6 @@
 using System.Security.Claims;
 using Hhs.Actors.Collections;
-using Hhs.Protocols.Login;
+using Hhs.Login;
 
 namespace Hhs.Hosting.Tests.Login.ManyCollections;
 

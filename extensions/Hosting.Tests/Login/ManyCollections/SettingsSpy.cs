@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login.ManyCollections;
 

@@ -1,8 +1,9 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
+using Hhs.Login;
 using Hhs.Model.Hashing;
 using Hhs.Peer;
 using Hhs.Peer.Tests.Store;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login.ManyCollections;
 

@@ -1,5 +1,5 @@
+using Hhs.Login;
 using Hhs.Peer;
-using Hhs.Protocols.Login;
 using Xunit.Sdk;
 
 namespace Hhs.Hosting.Tests.Login;

@@ -1,9 +1,9 @@
 using System.Text;
 using Hhs.Actors.Collections;
+using Hhs.Login;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting.Tests.Login;
 

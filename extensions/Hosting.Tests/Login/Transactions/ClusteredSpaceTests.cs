@@ -2,10 +2,10 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Hosting.Configuration;
-using Hhs.Actors.Settings;
 using Hhs.Cluster;
 using Hhs.Model.Identity;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
+using Hhs.Replicas;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,6 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login.Transactions;

@@ -1,7 +1,9 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Spaces;
+using Hhs.Login;
 using Hhs.Peer;
+using Hhs.Replicas;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,8 +1,10 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Spaces;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login.Transactions;
 

@@ -1,11 +1,12 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting.Tests.Login.Transactions;
 

@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using Hhs.Actors.Collections;
+using Hhs.Login;
 using Hhs.Peer;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
 using Microsoft.AspNetCore.Builder;

@@ -1,6 +1,5 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Authority;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,5 +1,4 @@
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Record;
+using Hhs.Login;
 
 namespace Hhs.Hosting;
 

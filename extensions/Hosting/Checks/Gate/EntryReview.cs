@@ -1,4 +1,5 @@
-using Hhs.Actors.Objects;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

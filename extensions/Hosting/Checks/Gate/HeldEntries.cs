@@ -1,4 +1,4 @@
-using Hhs.Protocols.Login;
+using Hhs.Protocols;
 
 namespace Hhs.Hosting;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Authority;
-
 namespace Hhs.Hosting;
 
 /// <summary>An entry from a device that awaits its verdict.</summary>

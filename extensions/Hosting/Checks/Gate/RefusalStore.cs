@@ -1,6 +1,7 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,6 +1,5 @@
 using System.Text;
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Record;
+using Hhs.Login;
 
 namespace Hhs.Hosting;
 

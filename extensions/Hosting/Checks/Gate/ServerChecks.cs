@@ -1,6 +1,6 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Record;
-using Hhs.Protocols.Sync;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

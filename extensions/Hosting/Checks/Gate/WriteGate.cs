@@ -1,10 +1,11 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
+using Hhs.Login;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
-using Hhs.Protocols.Sync;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

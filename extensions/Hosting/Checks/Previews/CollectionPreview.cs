@@ -1,9 +1,8 @@
-using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
+using Hhs.Login;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,5 +1,4 @@
-using Hhs.Actors.Collections;
-using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

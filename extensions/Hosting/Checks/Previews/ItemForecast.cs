@@ -1,7 +1,7 @@
-using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
+using Hhs.Login;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

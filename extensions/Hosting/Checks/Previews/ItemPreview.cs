@@ -1,6 +1,6 @@
-using Hhs.Actors.Collections;
 using Hhs.Model.Types.Record;
-using static Hhs.Actors.Collections.HiddenValues;
+using Hhs.Replicas;
+using static Hhs.Login.HiddenValues;
 
 namespace Hhs.Hosting;
 

@@ -1,6 +1,5 @@
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Hosting;
 

@@ -1,7 +1,6 @@
-using Hhs.Actors.Collections;
 using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

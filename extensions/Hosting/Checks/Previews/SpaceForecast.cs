@@ -1,4 +1,4 @@
-using Hhs.Actors.Objects;
+using Hhs.Login;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Hosting;

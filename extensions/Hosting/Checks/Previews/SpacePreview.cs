@@ -1,6 +1,5 @@
-using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

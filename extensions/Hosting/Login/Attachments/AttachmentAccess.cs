@@ -1,4 +1,4 @@
-using Hhs.Actors.Attachments;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

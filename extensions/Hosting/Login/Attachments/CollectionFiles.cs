@@ -1,5 +1,4 @@
-using Hhs.Actors.Attachments;
-using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

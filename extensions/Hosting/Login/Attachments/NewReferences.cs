@@ -1,5 +1,4 @@
 using Hhs.Actors.Attachments;
-using Hhs.Model.Types.Record;
 
 namespace Hhs.Hosting;
 

@@ -1,11 +1,10 @@
 using System.Collections.Concurrent;
 using System.Net.WebSockets;
 using Akka.Actor;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Mesh;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Transport;
-using Hhs.Protocols.Login;
+using Hhs.Login;
 
 namespace Hhs.Hosting;
 

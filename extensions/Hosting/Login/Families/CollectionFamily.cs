@@ -1,10 +1,9 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

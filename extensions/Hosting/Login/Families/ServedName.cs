@@ -1,10 +1,9 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

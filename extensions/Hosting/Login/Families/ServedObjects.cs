@@ -1,10 +1,8 @@
 using System.Collections.Concurrent;
-using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,6 +1,6 @@
 using System.Security.Claims;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
+using Hhs.Replicas;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;

@@ -1,8 +1,8 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

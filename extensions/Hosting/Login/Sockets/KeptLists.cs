@@ -1,5 +1,4 @@
-using Hhs.Actors.Collections;
-using Hhs.Protocols.Login;
+using Hhs.Login;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
+using Hhs.Actors;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Mesh;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

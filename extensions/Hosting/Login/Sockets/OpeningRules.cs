@@ -1,4 +1,5 @@
 using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

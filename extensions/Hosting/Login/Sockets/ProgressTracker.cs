@@ -1,5 +1,5 @@
 using Hhs.Actors.Journal;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
 namespace Hhs.Hosting;
 

@@ -1,5 +1,5 @@
-using Hhs.Protocols.Bounds;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Protocols;
 
 namespace Hhs.Hosting;
 

@@ -1,6 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Protocols.Login;
+using Hhs.Login;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;

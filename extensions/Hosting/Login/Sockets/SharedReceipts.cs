@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Hhs.Protocols.Login;
-using Hhs.Protocols.Wire;
+using Hhs.Login;
+using Hhs.Protocols;
 
 namespace Hhs.Hosting;
 

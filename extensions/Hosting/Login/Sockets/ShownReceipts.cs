@@ -1,5 +1,5 @@
-using Hhs.Actors.Transport;
-using Hhs.Protocols.Login;
+using Hhs.Actors;
+using Hhs.Login;
 
 namespace Hhs.Hosting;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;

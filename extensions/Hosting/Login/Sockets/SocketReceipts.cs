@@ -1,7 +1,7 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Protocols.Login;
-using Hhs.Protocols.Sync;
+using Hhs.Login;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,9 +1,8 @@
 using System.Text;
 using Akka.Actor;
 using Hhs.Actors;
-using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Telemetry;
+using Hhs.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting;

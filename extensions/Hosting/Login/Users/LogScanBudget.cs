@@ -1,4 +1,4 @@
-using Hhs.Protocols.Bounds;
+using Hhs.Protocols;
 
 namespace Hhs.Hosting;
 

@@ -1,7 +1,7 @@
 using System.Security.Claims;
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,7 +1,5 @@
-using Hhs.Actors.Attachments;
-using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,8 +1,7 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Authority;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

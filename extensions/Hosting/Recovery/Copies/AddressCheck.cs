@@ -1,5 +1,5 @@
 using Hhs.Actors.Journal;
-using Hhs.Protocols.Login;
+using Hhs.Login;
 
 namespace Hhs.Hosting;
 

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using Hhs.Model.Types.Sealed;
-using Hhs.Protocols.Login;
+using Hhs.Login;
 
 namespace Hhs.Hosting;
 

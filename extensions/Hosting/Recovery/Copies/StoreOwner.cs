@@ -2,6 +2,7 @@ using System.Text;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

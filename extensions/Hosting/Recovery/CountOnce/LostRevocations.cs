@@ -1,6 +1,6 @@
-using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,5 +1,4 @@
-using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
+using Hhs.Login;
 
 namespace Hhs.Hosting;
 

@@ -1,7 +1,6 @@
-using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

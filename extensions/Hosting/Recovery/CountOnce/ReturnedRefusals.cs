@@ -1,8 +1,6 @@
 using System.Text;
-using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

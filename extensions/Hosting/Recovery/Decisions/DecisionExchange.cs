@@ -1,7 +1,6 @@
-using Hhs.Actors.Collections;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Transport;
-using Hhs.Protocols.Login;
+using Hhs.Login;
 
 namespace Hhs.Hosting;
 

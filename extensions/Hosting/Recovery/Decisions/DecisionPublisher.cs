@@ -1,5 +1,5 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

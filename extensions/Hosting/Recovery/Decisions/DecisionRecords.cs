@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

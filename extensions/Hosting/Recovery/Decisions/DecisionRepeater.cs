@@ -1,6 +1,7 @@
 using System.Globalization;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Login;
+using Hhs.Replicas;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
+using Hhs.Login;
 
 namespace Hhs.Hosting;
 

@@ -1,7 +1,7 @@
-using Hhs.Actors.Collections;
+using Hhs.Actors;
 using Hhs.Actors.Node;
-using Hhs.Actors.Transport;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,4 +1,5 @@
-using Hhs.Actors.Collections;
+using Hhs.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

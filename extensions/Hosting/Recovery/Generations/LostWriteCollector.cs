@@ -1,7 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Replicas;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
+using Hhs.Login;
 using Hhs.Model.Types.Authority;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

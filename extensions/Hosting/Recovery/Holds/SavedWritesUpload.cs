@@ -1,5 +1,5 @@
 using Hhs.Actors.Objects;
-using Hhs.Protocols.Login;
+using Hhs.Login;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;

@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Text;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
+using Hhs.Login;
 using Hhs.Model.Types.Authority;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Hhs.Actors.Journal;
-using Hhs.Protocols.Bounds;
-using Hhs.Protocols.Login;
+using Hhs.Login;
+using Hhs.Protocols;
 
 namespace Hhs.Hosting;
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

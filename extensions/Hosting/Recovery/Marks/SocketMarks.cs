@@ -1,7 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Protocols.Bounds;
-using Hhs.Protocols.Login;
-using Hhs.Protocols.Wire;
+using Hhs.Login;
+using Hhs.Protocols;
 
 namespace Hhs.Hosting;
 

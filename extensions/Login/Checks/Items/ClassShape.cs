@@ -3,8 +3,10 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Login;
 
 /// <summary>The properties of a class, as <see cref="ItemValidator"/> and <see cref="RoundTripComparer"/> need them. It is immutable.</summary>
 internal sealed class ClassShape

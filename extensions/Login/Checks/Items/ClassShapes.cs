@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Serialization.Metadata;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Login;
 
 /// <summary>Caches the <see cref="ClassShape"/> of an item's class, and of the classes inside it. It is thread-safe.</summary>
 /// <param name="formerNamesOf">Returns the former names of a property of the item. Nested objects have none.</param>

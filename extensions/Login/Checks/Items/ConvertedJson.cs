@@ -1,6 +1,7 @@
 using System.Globalization;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Login;
 
 /// <summary>Compares stored JSON with the JSON that a converter of the app has written for it. The types of the values inside are unknown.</summary>
 internal static class ConvertedJson

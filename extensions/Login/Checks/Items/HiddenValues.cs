@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Record;
-
-namespace Hhs.Actors.Collections;
+namespace Hhs.Login;
 
 /// <summary>Finds values in the fields of a map that no item shows. The check cannot see them, and a later write could make them visible.</summary>
 /// <remarks>Maps, lists and the maps of spaces share these rules. The methods return the reason to refuse the write, or null.</remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Collections;
+using Hhs.Replicas;
+
+namespace Hhs.Login;
 
 /// <summary>A node in the JSON of a changed item: the item itself, or a value inside it.</summary>
 /// <param name="Path">The value's place in the item, such as <c>lines[0].price</c>. It is empty for the item itself.</param>

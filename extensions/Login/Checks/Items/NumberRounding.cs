@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Login;
 
 /// <summary>Decides whether a numeric type may round a stored number, so that the check sees a slightly different one.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Collections;
+using Hhs.Replicas;
+
+namespace Hhs.Login;
 
 /// <summary>A value in the JSON of an item, together with the value that the app's class has made of it.</summary>
 /// <param name="Stored">The JSON, which pages read.</param>

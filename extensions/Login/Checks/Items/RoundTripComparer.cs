@@ -2,8 +2,9 @@ using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Login;
 
 /// <summary>Compares the stored JSON of an item with the object that the app's class has made of it.</summary>
 /// <remarks>

@@ -6,8 +6,9 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Login;
 
 /// <summary>Serializes a single value of an item again, and compares the result with the stored JSON. It is thread-safe.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Collections;
+using Hhs.Replicas;
+
+namespace Hhs.Login;
 
 /// <summary>Converts a proposed change to the app's class, and refuses an item that does not fit the class.</summary>
 /// <remarks>

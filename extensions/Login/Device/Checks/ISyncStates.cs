@@ -1,4 +1,4 @@
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The part of the <see cref="SyncStateTracker"/> that the order of writes depends on.</summary>
 internal interface ISyncStates

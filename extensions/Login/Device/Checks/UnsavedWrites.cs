@@ -1,9 +1,8 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Replay;
-using Hhs.Peer.Objects;
-using Hhs.Protocols.Login;
+using Hhs.Loop;
+using Hhs.Protocols;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>A write that the server has not saved, with the time of its stamp. The time is 0 if it is unknown.</summary>
 internal sealed record UnsavedWrite(ServerCollection Collection, ContentHash Entry, long Time);

@@ -1,6 +1,7 @@
-using Hhs.Protocols.Login;
+using Hhs.Loop;
+using Hhs.Protocols;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Tells the server when it may refuse a held write: after this device's earlier writes to other collections are saved or rejected.</summary>
 /// <remarks>

@@ -1,8 +1,7 @@
-using Hhs.Peer.Sessions;
-using Hhs.Protocols.Login;
-using Hhs.Protocols.Sync;
+using Hhs.Loop;
+using Hhs.Protocols;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>A connection to an app's server, which carries both session frames and login messages.</summary>
 /// <remarks>Login messages go to the callback instead of the session. The callback receives null when the connection is closed.</remarks>

@@ -1,9 +1,10 @@
 using Hhs.Actors.Journal;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
+using Hhs.Peer;
 using Hhs.Peer.Sessions;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The state of the login and of the socket to an app's server. It sends the device's login messages.</summary>
 /// <remarks>Only the <see cref="LoginClient"/> changes the state. Use the class on the event loop.</remarks>

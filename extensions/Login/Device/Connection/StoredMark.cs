@@ -1,8 +1,7 @@
-using Hhs.Actors.Journal;
-using Hhs.Peer.Objects;
-using Hhs.Protocols.Login;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The newest mark of the server, with which this device proves that a restored server has lost data.</summary>
 /// <remarks>A mark is stored at once, so that a crash cannot leave the entries that follow it without their proof. Use the class on the event loop.</remarks>

@@ -1,6 +1,6 @@
-using Hhs.Peer.Objects;
+using Hhs.Loop;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The server's collections that are open on this device, by name and by id. Use it on the event loop.</summary>
 internal sealed class CollectionTable

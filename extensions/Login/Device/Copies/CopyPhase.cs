@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The phases in the life of a device's copy of a collection.</summary>
 internal enum CopyPhase

@@ -1,6 +1,7 @@
 using Hhs.Actors.Collections;
+using Hhs.Peer;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The part of a <see cref="SyncState"/> that does not depend on the connection.</summary>
 /// <param name="Access">The user's access, as far as the log shows it.</param>

@@ -1,11 +1,12 @@
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
+using Hhs.Loop;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
-using Hhs.Peer.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The <see cref="DeferredGrant"/>s of the device's own key for one collection. During a move, each of the two objects has one.</summary>
 /// <remarks>A grant stays in the store until its object is erased. Use the class on the event loop.</remarks>

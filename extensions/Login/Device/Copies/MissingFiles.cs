@@ -1,8 +1,8 @@
 using System.Text;
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The files on this device that the server still needs for one collection, after the user has lost all access to it.</summary>
 /// <remarks>The list comes from the server. It is stored, because it keeps the files of a wiped copy from being freed.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The state of one collection that apps see, and whether it still holds on the current connection.</summary>
 internal sealed class PublishedState

@@ -1,7 +1,6 @@
 using Hhs.Actors.Collections;
-using Hhs.Protocols.Login;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The server's answer to the request for one collection, on the current connection.</summary>
 internal sealed class ServerAnswer

@@ -1,16 +1,14 @@
 using System.Diagnostics;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
+using Hhs.Loop;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
-using Hhs.Peer.Objects;
-using Hhs.Protocols.Login;
-using Hhs.Protocols.Wire;
+using Hhs.Peer;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>
 /// The device's state for one collection of an app's server: the user's access, the signing keys, and the writes that the server has saved.

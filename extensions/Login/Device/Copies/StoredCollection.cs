@@ -1,8 +1,9 @@
 using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The stored part of a <see cref="ServerCollection"/>, which describes the values.</summary>
 /// <remarks>The positional values share one setting. The others have further settings, which most collections lack.</remarks>

@@ -1,8 +1,8 @@
 using Hhs.Actors.Journal;
-using Hhs.Peer.Objects;
-using Hhs.Protocols.Login;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The receipts of one collection, with which the device proves to a restored server that entries were accepted before.</summary>
 /// <remarks>

@@ -1,9 +1,9 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Replay;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Counts the unsaved writes in one collection's log, and finds the rejected ones.</summary>
 /// <remarks>It caches log indices, so a replay needs a new instance.</remarks>

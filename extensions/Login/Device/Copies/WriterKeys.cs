@@ -1,8 +1,6 @@
 using System.Text;
-using Hhs.Actors.Replay;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>This device's signing keys for one collection. The first is the device's own key, and the later ones are derived from it.</summary>
 internal sealed class WriterKeys(string name, SecretKey deviceKey)

@@ -1,12 +1,9 @@
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
 using Hhs.Peer.Sessions;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Deletes the device's copies of the server's collections.</summary>
 /// <remarks>

@@ -1,13 +1,10 @@
 using System.Text;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
 using Hhs.Peer.Sessions;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Moves collections to their next object, after the server has forgotten their history or has reused a deleted name.</summary>
 /// <remarks>

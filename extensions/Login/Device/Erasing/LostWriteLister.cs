@@ -1,11 +1,8 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
+using Hhs.Loop;
 using Hhs.Model.Types.Authority;
-using Hhs.Peer.Objects;
-using Hhs.Protocols.Login;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Compares the device's copies with a restored server, and lists the saved writes that cannot go back by the sync.</summary>
 /// <remarks>It stores nothing, because the server waits for each list before it has a copy deleted. Source: docs/protocol/recovery.md#lost-writes.</remarks>

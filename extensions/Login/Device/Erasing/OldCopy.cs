@@ -1,10 +1,8 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Finds the user's own work in a copy that is about to be erased.</summary>
 internal sealed class OldCopy(ServerCollection collection, ReplicatedObject source, UndoRecords undos)

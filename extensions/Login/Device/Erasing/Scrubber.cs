@@ -1,10 +1,10 @@
 using System.Text;
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Finishes a deletion in the background: it frees the attachments of the deleted entries, and removes the remains from the store's files.</summary>
 /// <remarks>The commit that deletes the entries also stores a note, so the work resumes after a crash. Many deletions share one scrub.</remarks>

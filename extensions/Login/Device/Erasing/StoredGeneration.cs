@@ -1,7 +1,8 @@
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The server's encrypted record of a copy's generation. With it, the device can bring that generation back to a restored server.</summary>
 internal static class StoredGeneration

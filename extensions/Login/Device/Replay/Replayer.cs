@@ -1,13 +1,10 @@
 using System.Diagnostics;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
 using Hhs.Peer.Sessions;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Replays the unsaved writes of one collection, after the server has refused a write or has retired the device's key.</summary>
 /// <remarks>

@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
 using Hhs.Peer.Sessions;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The <see cref="Replayer"/> of each collection. A replayer lives as long as its collection.</summary>
 internal sealed class Replayers(OpenObjects objects, Connections connections)

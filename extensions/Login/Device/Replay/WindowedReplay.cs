@@ -1,9 +1,9 @@
 using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
-using Hhs.Peer.Objects;
-using Hhs.Protocols.Sync;
+using Hhs.Loop;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Replays a backlog a few writes at a time, so that a further refusal costs only the writes of one window.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
+using Hhs.Loop;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>Wakes the callers that wait for a change of one collection, or of the whole store.</summary>
 /// <remarks>

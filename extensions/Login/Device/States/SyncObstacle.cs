@@ -1,4 +1,4 @@
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The reason why a collection of the server is not synced.</summary>
 /// <param name="Text">The reason as users read it.</param>

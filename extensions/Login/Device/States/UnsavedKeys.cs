@@ -1,7 +1,7 @@
-using Hhs.Actors.Collections;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The keys that have become unsaved, and those that no longer are. No key is in both lists.</summary>
 internal sealed record UnsavedKeysChange(IReadOnlyList<string> Added, IReadOnlyList<string> Removed);

@@ -1,7 +1,7 @@
-using Hhs.Actors.Collections;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Login;
 
 /// <summary>Finds the new version of each item that a replay has left unchanged, so that a form which shows the item can still be saved.</summary>
 /// <remarks>

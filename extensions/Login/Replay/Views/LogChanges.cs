@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Log;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Login;
 
 /// <summary>Merges the removal of a log's records with their replay or copy.</summary>
 internal static class LogChanges

@@ -1,6 +1,6 @@
-using Hhs.Actors.Collections;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Login;
 
 /// <summary>Carries an object's subscribers, undo steps and form versions over to a log from which entries were removed.</summary>
 /// <remarks>

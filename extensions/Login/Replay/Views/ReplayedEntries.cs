@@ -1,6 +1,7 @@
-using Hhs.Actors.Collections;
+using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Login;
 
 /// <summary>Remembers the entries that replays have removed from one object, and translates the requests that still name them.</summary>
 /// <remarks>

@@ -1,9 +1,10 @@
 using System.Runtime.ExceptionServices;
-using Hhs.Actors.Collections;
+using Hhs.Actors.Objects;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Login;
 
 /// <summary>The change that one subscriber receives when a log is replaced. See <see cref="OpenViews"/>.</summary>
 /// <remarks>

@@ -1,12 +1,12 @@
 using Akka.Actor;
 using Akka.Event;
+using Hhs.Actors.Audiences;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Actors.Telemetry;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Audiences;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Stores each object's allow list (the peers that may sync the object). Passes the lists to the mesh (the connection manager), which enforces them.

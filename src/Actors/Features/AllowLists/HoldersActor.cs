@@ -1,9 +1,9 @@
 using Akka.Actor;
+using Hhs.Actors.Audiences;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Telemetry;
 
-namespace Hhs.Actors.Audiences;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Keeps an object's allow list (the peers that may sync it) in step with a permissions object, which records who holds which permission.

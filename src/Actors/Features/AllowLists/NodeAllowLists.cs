@@ -1,10 +1,8 @@
 using Akka.Actor;
-using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Audiences;
+namespace Hhs.Actors;
 
 /// <summary>Connects the allow lists of objects to a node.</summary>
 internal sealed class NodeAllowLists(NodeContext node)

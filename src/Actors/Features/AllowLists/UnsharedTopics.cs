@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Audiences;
+namespace Hhs.Actors;
 
 /// <summary>Keeps the mesh informed of the store's <see cref="UnsharedObjects"/>. Only <see cref="AllowListsActor"/> uses this class.</summary>
 /// <param name="journal">The store.</param>

@@ -1,9 +1,7 @@
 using Akka.Actor;
-using Hhs.Actors.Attachments;
-using Hhs.Actors.Singletons;
-using Hhs.Actors.Telemetry;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Forwards attachment events from the actors to the node's attachment manager, which fetches and deletes attachments.</summary>
 /// <remarks>

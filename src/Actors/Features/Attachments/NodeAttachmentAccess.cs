@@ -1,6 +1,7 @@
-using Hhs.Actors.Attachments;
+using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Gives hosts and commands the parts of a node that store and transfer attached files.</summary>
 internal static class NodeAttachmentAccess

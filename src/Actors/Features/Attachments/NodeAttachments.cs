@@ -1,11 +1,10 @@
-using Hhs.Actors.Attachments;
-using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
-using Hhs.Protocols.Mux;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Connects the attachment manager to a node: to its store, its peers and the events of its actors.</summary>
 internal sealed class NodeAttachments(NodeClient client, NodeProtocol.Ready ready, HhsSettings settings, StoreScheduler scheduler)

@@ -1,11 +1,10 @@
 using Akka.Actor;
-using Hhs.Actors.Attachments;
-using Hhs.Actors.Mesh;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Singletons;
-using Hhs.Protocols.Session;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Transfers attachments over the sessions of this node, and of the other nodes in its cluster.</summary>
 internal sealed class NodeTransfers(NodeClient client, AttachmentPeerEvents joins, ISingletonHost cluster) : AttachmentTransfers(client, TimeProvider.System)

@@ -1,7 +1,6 @@
-using Hhs.Actors.Singletons;
-using Hhs.Protocols.Session;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Messages from the code that transfers attachments to the mesh (a node's connection manager).

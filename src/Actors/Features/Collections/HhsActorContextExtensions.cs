@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Collections;
 

@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Telemetry;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Actors;
 
 /// <summary>Streams a collection's change batches since a version, or from the start if the version is null.</summary>
 internal delegate IAsyncEnumerable<ChangeBatch<TChange>> ReadBatches<TChange>(string? version, CancellationToken cancel);

@@ -1,10 +1,11 @@
 using System.Diagnostics;
 using Akka.Actor;
+using Hhs.Actors.Discovery;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Telemetry;
+using Hhs.Protocols;
 using Hhs.Protocols.Swarm;
 
-namespace Hhs.Actors.Discovery;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Finds peers for every topic (synced object) of the node. Queries discovery sources, such as trackers, in order of priority.

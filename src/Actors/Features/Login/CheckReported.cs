@@ -1,6 +1,4 @@
-using Hhs.Actors.Singletons;
-
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>Event: the app's check has a result that a device must hear. In a cluster, the device's socket can be on any node.</summary>
 /// <param name="Device">The key of the device.</param>

@@ -1,8 +1,6 @@
 using Akka.Actor;
-using Hhs.Actors.Singletons;
-using Hhs.Actors.Telemetry;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>Tells feeds, also those on other nodes of a cluster, which of this node's objects have stored new entries.</summary>
 /// <remarks>A node starts this actor when the first feed subscribes, so a cluster without feeds sends no messages for them.</remarks>

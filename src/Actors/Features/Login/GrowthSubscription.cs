@@ -1,8 +1,7 @@
 using System.Threading.Channels;
 using Akka.Actor;
-using Hhs.Actors.Telemetry;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>Collects for one feed the ids of the objects that have new entries, from the <see cref="GrowthActor"/> of every node.</summary>
 /// <remarks>Announcements are only hints, and can be lost. An actor adds them, and one other thread at a time takes them.</remarks>

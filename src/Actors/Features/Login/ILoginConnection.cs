@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Hhs.Actors.Singletons;
 using Hhs.Actors.Transport;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>
 /// A connection from a user who has logged in to the app that hosts this node.
@@ -17,7 +16,7 @@ internal interface ILoginConnection : IFrameConnection
     /// <summary>Called when the peer has authenticated its key. From now on, the session accepts <see cref="AllowList"/> messages.</summary>
     void Identified(PublicKey key, IActorRef session);
 
-    /// <summary>Returns true if the attachment may be synced with this peer: see <see cref="Protocols.Session.IOpenTopics.Shares"/>.</summary>
+    /// <summary>Returns true if the attachment may be synced with this peer: see <see cref="Hhs.Protocols.IOpenTopics.Shares"/>.</summary>
     bool Shares(ContentHash file, bool isVisited);
 
     /// <summary>Called with each outgoing sync message, before its encrypted frame is sent. The connection can send a receipt first.</summary>
@@ -26,7 +25,7 @@ internal interface ILoginConnection : IFrameConnection
     /// <summary>Called with each incoming sync message, before it has been validated.</summary>
     void OnReceived(string topic, ReadOnlyMemory<byte> message);
 
-    /// <inheritdoc cref="Protocols.Session.IOpenTopics.TryExcuseLeave"/>
+    /// <inheritdoc cref="Hhs.Protocols.IOpenTopics.TryExcuseLeave"/>
     bool TryExcuseLeave();
 }
 

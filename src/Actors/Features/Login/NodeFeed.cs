@@ -1,6 +1,6 @@
-using Hhs.Actors.Mesh;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Connects a feed to a node.</summary>
 internal static class NodeFeed

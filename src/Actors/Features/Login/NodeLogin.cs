@@ -1,8 +1,7 @@
 using Akka.Actor;
-using Hhs.Actors.Mesh;
-using Hhs.Actors.Singletons;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Actors;
 
 /// <summary>Connects logged-in users to a node.</summary>
 internal static class NodeLogin

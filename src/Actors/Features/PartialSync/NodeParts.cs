@@ -1,7 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
-using Hhs.Model.States;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Node;
 

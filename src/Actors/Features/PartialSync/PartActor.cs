@@ -1,15 +1,13 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
-using Hhs.Actors.Gossip;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Parts;
-using Hhs.Actors.Telemetry;
-using Hhs.Protocols.Parts;
+using Hhs.Actors.Objects;
+using Hhs.Protocols;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Actor of one partial copy, which holds only a selection of an object. Executes the effects of its <see cref="PartMachine"/>.

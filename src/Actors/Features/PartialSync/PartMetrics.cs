@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
+using Hhs.Actors.Telemetry;
 
-namespace Hhs.Actors.Telemetry;
+namespace Hhs.Actors;
 
 /// <summary>Metrics of partial copies.</summary>
 internal static class PartMetrics

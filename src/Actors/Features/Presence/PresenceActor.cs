@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using Akka.Actor;
-using Hhs.Actors.Telemetry;
-using Hhs.Protocols.Presence;
+using Hhs.Actors.Mesh;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Tracks presence (who is currently online in an object) for a node, by executing the effects of a <see cref="PresenceMachine"/>.

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Hhs.Protocols.Session;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Mesh;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Connects one session to the <see cref="PresenceActor"/>, which tracks who is online in each object.

@@ -1,8 +1,7 @@
 using Akka.Actor;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Telemetry;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Opens one object that the relay is to host, and reports the result to the relay. Opening fetches the object from peers if it is not stored yet.

@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>The requests that wait for a query of the members, so that a join or removal counts as soon as it is stored.</summary>
 /// <remarks>In a busy group, some query is always running. So a request waits for only two results, of which the first may be outdated.</remarks>

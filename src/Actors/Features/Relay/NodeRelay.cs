@@ -1,12 +1,10 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Hhs.Actors.Discovery;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>Makes a node a relay if its settings say so.</summary>
 internal sealed class NodeRelay(NodeContext node)

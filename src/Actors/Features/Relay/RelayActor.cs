@@ -3,17 +3,16 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Actors.Singletons;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Relay;
+using Hhs.Protocols;
 using Hhs.Protocols.Relay;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Relay that stores and serves (hosts) objects at the request of peers.

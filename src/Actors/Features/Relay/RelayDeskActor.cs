@@ -1,13 +1,12 @@
 using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Discovery;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Telemetry;
 using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>Connects one node to the relay actor, which runs only once in a cluster. This local agent is called the node's desk.</summary>
 /// <remarks>

@@ -1,8 +1,7 @@
 using Hhs.Actors.Discovery;
-using Hhs.Actors.Singletons;
 using Hhs.Protocols.Relay;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Messages between the cluster's single relay actor and its agent on each node, the <see cref="RelayDeskActor"/>.

@@ -1,7 +1,8 @@
 using System.Diagnostics.Metrics;
+using Hhs.Actors.Telemetry;
 using Hhs.Protocols.Relay;
 
-namespace Hhs.Actors.Telemetry;
+namespace Hhs.Actors;
 
 /// <summary>Metrics of a relay.</summary>
 internal static class RelayMetrics

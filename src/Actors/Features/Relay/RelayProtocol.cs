@@ -1,7 +1,7 @@
-using Hhs.Actors.Singletons;
+using Hhs.Protocols;
 using Hhs.Protocols.Relay;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>Messages to and from a node's relay.</summary>
 internal static class RelayProtocol

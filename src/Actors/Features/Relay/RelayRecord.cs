@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
 using Hhs.Protocols.Relay;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>Persistent record of a hosted object: the store setting <c>relay/ID</c>, which holds the owner's key id and the time of last use.</summary>
 internal static class RelayRecord

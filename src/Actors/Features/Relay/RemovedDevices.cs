@@ -1,9 +1,9 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
+using Hhs.Actors.Relay;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>Tracks which of a relay's allowed keys were removed from a hosted private object, and which still have access.</summary>
 /// <remarks>

@@ -1,12 +1,12 @@
 using System.Globalization;
 using System.Text;
 using Akka.Actor;
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Protocols.Relay;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>Drops the attachments that a hosted group has given up, unless another object on the relay names them.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using Akka.Event;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Spaces;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Logs and counts each space that has contradicting seals.

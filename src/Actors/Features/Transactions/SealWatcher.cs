@@ -1,8 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Actors.Objects;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Detects when a space gets seals that contradict each other.

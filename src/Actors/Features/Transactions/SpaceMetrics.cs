@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
+using Hhs.Actors.Telemetry;
 
-namespace Hhs.Actors.Telemetry;
+namespace Hhs.Actors;
 
 /// <summary>Metrics of spaces, which are sets of objects that can be changed together in transactions.</summary>
 internal static class SpaceMetrics

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Journal.Postgres;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Actors;
 
 /// <summary>
 /// Cached state of an object for which this journal has acquired the exclusive right to write. It becomes outdated when the object is acquired again.

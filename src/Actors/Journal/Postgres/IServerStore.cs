@@ -1,4 +1,7 @@
-namespace Hhs.Actors.Journal.Postgres;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
+
+namespace Hhs.Actors;
 
 /// <summary>
 /// A journal on a database server. While the server is unreachable, each call retries for the time set in <c>give-up-after</c>, and then

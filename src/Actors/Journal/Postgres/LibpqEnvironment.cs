@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Journal.Postgres;
+namespace Hhs.Actors;
 
 /// <summary>The defaults that libpq takes from environment variables and the home folder, and that Npgsql ignores.</summary>
 /// <remarks>Npgsql itself reads the user, password, PGOPTIONS and the client's certificate. See PostgreSQL's manual, "Environment Variables".</remarks>

@@ -1,6 +1,6 @@
 using Npgsql;
 
-namespace Hhs.Actors.Journal.Postgres;
+namespace Hhs.Actors;
 
 /// <summary>Extension methods that run Npgsql commands with positional parameters.</summary>
 internal static class NpgsqlCommandExtensions

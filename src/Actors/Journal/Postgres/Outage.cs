@@ -1,6 +1,6 @@
-using Hhs.Actors.Telemetry;
+using Hhs.Sqlite;
 
-namespace Hhs.Actors.Journal.Postgres;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Tracks whether the database is unreachable. It reports an outage in the log and the metrics as soon as it begins, while the callers are still retrying.

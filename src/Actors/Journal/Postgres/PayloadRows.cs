@@ -1,6 +1,8 @@
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
 using Npgsql;
 
-namespace Hhs.Actors.Journal.Postgres;
+namespace Hhs.Actors;
 
 /// <summary>Queries that read many payloads in one round trip. They leave damaged records out, so that a single read finds and reports them.</summary>
 internal static class PayloadRows

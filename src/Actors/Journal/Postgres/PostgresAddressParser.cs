@@ -2,7 +2,7 @@ using System.Data.Common;
 using System.Text.RegularExpressions;
 using Npgsql;
 
-namespace Hhs.Actors.Journal.Postgres;
+namespace Hhs.Actors;
 
 /// <summary>Parser of PostgreSQL addresses: libpq's URIs and <c>host=db dbname=shop</c>, and Npgsql's <c>Host=db;Database=shop</c>.</summary>
 /// <remarks>

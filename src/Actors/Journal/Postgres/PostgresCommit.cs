@@ -1,7 +1,9 @@
 using System.Runtime.InteropServices;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
 using Npgsql;
 
-namespace Hhs.Actors.Journal.Postgres;
+namespace Hhs.Actors;
 
 /// <summary>Collects the rows of one commit, and sends them to the server in one batch.</summary>
 /// <remarks>

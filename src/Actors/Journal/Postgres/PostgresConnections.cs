@@ -1,9 +1,11 @@
-using Hhs.Protocols;
 using System.Diagnostics;
 using System.Globalization;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Journal.Postgres;
+using Hhs.Protocols;
 using Npgsql;
 
-namespace Hhs.Actors.Journal.Postgres;
+namespace Hhs.Actors;
 
 /// <summary>The connections of one journal: one for writing, and a pool for everything else. It retries with back-off during an outage.</summary>
 /// <remarks>

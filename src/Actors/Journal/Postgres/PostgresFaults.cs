@@ -1,9 +1,10 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text.RegularExpressions;
+using Hhs.Actors.Journal;
 using Npgsql;
 
-namespace Hhs.Actors.Journal.Postgres;
+namespace Hhs.Actors;
 
 /// <summary>Turns PostgreSQL's error codes and network errors into exceptions whose messages tell the user what to do.</summary>
 internal static partial class PostgresFaults

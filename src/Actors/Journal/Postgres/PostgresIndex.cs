@@ -1,6 +1,7 @@
+using Hhs.Replicas;
 using Npgsql;
 
-namespace Hhs.Actors.Journal.Postgres;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Reads the index records (entry hashes, predecessors and other metadata) of one object, and optionally the payloads.

@@ -1,10 +1,13 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Journal.Postgres;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 using Npgsql;
 
-namespace Hhs.Actors.Journal.Postgres;
+namespace Hhs.Actors;
 
 /// <summary>A store in a PostgreSQL database that the nodes of a deployment share. Each object has one writer at a time.</summary>
 /// <remarks>

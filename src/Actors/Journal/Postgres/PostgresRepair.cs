@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Journal;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 using Npgsql;
 
-namespace Hhs.Actors.Journal.Postgres;
+namespace Hhs.Actors;
 
 /// <summary>Moves the damaged records of a PostgreSQL store and their successors to the quarantine, and recounts the object.</summary>
 /// <remarks>The caller holds the journal's write lock.</remarks>

@@ -1,6 +1,7 @@
+using Hhs.Actors.Journal;
 using Npgsql;
 
-namespace Hhs.Actors.Journal.Postgres;
+namespace Hhs.Actors;
 
 /// <summary>The tables of a PostgreSQL journal and their migrations, in a schema of their own.</summary>
 /// <remarks>

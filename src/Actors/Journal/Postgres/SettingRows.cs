@@ -1,6 +1,6 @@
 using Npgsql;
 
-namespace Hhs.Actors.Journal.Postgres;
+namespace Hhs.Actors;
 
 /// <summary>The statements for the table <c>setting</c>. Each method takes one round trip.</summary>
 internal static class SettingRows

@@ -1,7 +1,7 @@
 using System.Data;
 using Npgsql;
 
-namespace Hhs.Actors.Journal.Postgres;
+namespace Hhs.Actors;
 
 /// <summary>Rewrites a PostgreSQL table, to erase its deleted rows and earlier values.</summary>
 internal static class TableRewrite

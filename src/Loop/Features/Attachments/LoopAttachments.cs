@@ -1,9 +1,8 @@
-using Hhs.Actors.Attachments;
-using Hhs.Peer.Objects;
-using Hhs.Peer.Store;
-using Hhs.Protocols.Session;
+using Hhs.Peer.Sessions;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Sessions;
+namespace Hhs.Loop;
 
 /// <summary>Passes the events of a peer's objects, sessions and store to its <see cref="AttachmentManager"/>.</summary>
 internal sealed class LoopAttachments(Connections connections, AttachmentManager manager) : ConnectionFeature

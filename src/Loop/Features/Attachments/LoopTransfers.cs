@@ -1,9 +1,9 @@
-using Hhs.Actors.Attachments;
-using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Protocols.Session;
+using Hhs.Peer.Sessions;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Sessions;
+namespace Hhs.Loop;
 
 /// <summary>Transfers attachments over the sessions of an event loop.</summary>
 internal sealed class LoopTransfers(IObjectHost objects, Connections connections, TimeProvider time) : AttachmentTransfers(objects, time)

@@ -1,8 +1,8 @@
 using System.Globalization;
 using Hhs.Actors.Objects;
-using Hhs.Peer.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Sessions;
+namespace Hhs.Loop;
 
 /// <summary>Answers the routine scans for attachment references from a stored result, so that they do not load every object at each start.</summary>
 /// <remarks>The search that precedes the deletion of an attachment never uses this result.</remarks>

@@ -1,10 +1,7 @@
 using System.Diagnostics;
-using Hhs.Protocols.Doors;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Pool;
-using Hhs.Protocols.Session;
+using Hhs.Protocols;
 
-namespace Hhs.Peer.Sessions;
+namespace Hhs.Loop;
 
 /// <summary>
 /// A standing connection to a blind relay, which is a server that forwards encrypted connections.

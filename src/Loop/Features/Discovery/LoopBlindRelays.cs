@@ -1,12 +1,9 @@
-using Hhs.Actors.BlindRelay;
 using Hhs.Actors.Mesh;
-using Hhs.Peer.Objects;
+using Hhs.Peer.Sessions;
 using Hhs.Protocols;
-using Hhs.Protocols.Doors;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Pool;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Sessions;
+namespace Hhs.Loop;
 
 /// <summary>The state of this peer's address at a blind relay.</summary>
 /// <param name="Relay">The relay.</param>

@@ -1,15 +1,9 @@
-using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Actors.PeerExchange;
-using Hhs.Actors.Private;
-using Hhs.Peer.Objects;
+using Hhs.Peer.Sessions;
 using Hhs.Protocols;
-using Hhs.Protocols.PeerExchange;
-using Hhs.Protocols.Session;
 using Hhs.Protocols.Swarm;
-using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Sessions;
+namespace Hhs.Loop;
 
 /// <summary>Runs peer exchange on the event loop: introduces peers of the same object to each other, and dials the peers that others introduce.</summary>
 /// <remarks>The <see cref="Introducer"/> makes the decisions. Source: docs/protocol/peer-exchange.md.</remarks>

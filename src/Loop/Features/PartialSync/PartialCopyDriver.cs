@@ -1,8 +1,8 @@
-using Hhs.Actors.Objects;
-using Hhs.Actors.Parts;
+using Hhs.Protocols;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Objects;
+namespace Hhs.Loop;
 
 /// <summary>Drives a partial copy of one object on the event loop, by executing the effects of its <see cref="PartMachine"/>.</summary>
 internal sealed class PartialCopyDriver : ObjectDriver

@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Hhs.Protocols.Presence;
-using Hhs.Protocols.Session;
+using Hhs.Peer.Sessions;
+using Hhs.Protocols;
 
-namespace Hhs.Peer.Sessions;
+namespace Hhs.Loop;
 
 /// <summary>Runs the <see cref="PresenceMachine"/>, which tracks who has each object open, on the event loop.</summary>
 /// <remarks>The machine's "links" are the sessions with other peers.</remarks>

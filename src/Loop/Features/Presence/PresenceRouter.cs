@@ -1,7 +1,7 @@
-using Hhs.Protocols.Presence;
-using static Hhs.Protocols.Presence.PresenceRequest;
+using Hhs.Protocols;
+using static Hhs.Protocols.PresenceRequest;
 
-namespace Hhs.Peer.Sessions;
+namespace Hhs.Loop;
 
 /// <summary>Keeps presence working when the app's server replaces a collection's object, while the app's handles keep the old id.</summary>
 /// <param name="resolve">Returns the id of the object that has taken the place of an object, or else the same id.</param>

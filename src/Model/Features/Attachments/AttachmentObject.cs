@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Opaque;
-
-namespace Hhs.Model.Types.Attachments;
+namespace Hhs.Model;
 
 /// <summary>
 /// The log that stores one attached file, split into encrypted pieces.
@@ -48,6 +46,6 @@ internal sealed class AttachmentObject(ObjectScope scope, Literal.Map create) : 
         if (piece >= PieceCount) return Invalid($"the attachment has {PieceCount} pieces, and nothing can be added to it");
         if (hash != HashOf(piece)) return Invalid($"this is not piece {piece} of the attachment");
         if (AttachmentPayloads.IsPiece(payload)) return Verdict.Valid;
-        return Invalid($"a piece of an attachment has at most {Attachments.PieceCodec.EncryptedBytes:N0} bytes in 'bytes', and nothing else");
+        return Invalid($"a piece of an attachment has at most {PieceCodec.EncryptedBytes:N0} bytes in 'bytes', and nothing else");
     }
 }

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Model.Types.Attachments;
+namespace Hhs.Model;
 
 /// <summary>
 /// Builds and parses the payloads in an attached file's log.

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Attachments;
+namespace Hhs.Model;
 
 /// <summary>The attachment type, <c>hhs-actors/attachment_v1</c>. Its log holds exactly one encrypted file.</summary>
 /// <remarks>Source: docs/protocol/attachments.md.</remarks>

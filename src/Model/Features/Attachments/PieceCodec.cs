@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
 using System.Numerics;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Model.Types.Attachments;
+namespace Hhs.Model;
 
 /// <summary>Pads an attachment's file, splits it into pieces, and encrypts the pieces.</summary>
 /// <remarks>Source: docs/protocol/attachments.md#the-file.</remarks>

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Runtime.InteropServices;
 
-namespace Hhs.Model.Json;
+namespace Hhs.Model;
 
 /// <summary>The JSON payload of one encrypted piece of an attached file. The JSON text is generated only when somebody reads it.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>A change to the members, devices, invitation links or rights of an end-to-end encrypted object.</summary>
 /// <remarks>Source: docs/protocol/private.md#payloads.</remarks>

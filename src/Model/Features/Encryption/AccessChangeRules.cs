@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Checks that the author of a new entry in an end-to-end encrypted object has the rights that the entry needs.</summary>
 /// <remarks>

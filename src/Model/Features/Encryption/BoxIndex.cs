@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Says for whom the key boxes of an entry are. A box names its recipient only by a hint: the first four bytes of the key id.</summary>
 internal sealed class BoxIndex(PrivateObject obj)

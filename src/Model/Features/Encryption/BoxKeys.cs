@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Authority;
-
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>
 /// The two public keys of one reader of an encrypted object: an X25519 key and a post-quantum X-Wing key.

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>
 /// A device certificate, called a card. It names the person who owns the device, and the public keys with which others send encryption keys to the device.

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Searches the entries with one tag for those that take effect, for one <see cref="RightsJudge"/>.</summary>
 /// <remarks>

@@ -3,7 +3,7 @@ using Org.BouncyCastle.Crypto;
 using Org.BouncyCastle.Crypto.Parameters;
 using Managed = Org.BouncyCastle.Crypto.Modes.ChaCha20Poly1305;
 
-namespace Hhs.Model.Identity;
+namespace Hhs.Model;
 
 /// <summary>ChaCha20-Poly1305 encryption with one key and no associated data. A box is the ciphertext, followed by its authentication tag.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Numerics;
 
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Pads, encrypts and decrypts the content of an entry.</summary>
 /// <remarks>Contents are padded to a few size classes, so that their lengths reveal little. Source: docs/protocol/private.md#keys.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>The stored JSON of a validated entry that has only content. Its fields are at fixed offsets, so it needs no parsing.</summary>
 /// <remarks>All fields are in Base64. A writer can put any string into <see cref="Text"/>, so its reader must decline all other characters.</remarks>

@@ -1,6 +1,6 @@
 using System.Text.Unicode;
 
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Decrypts single entries of an encrypted object. It supplies the payloads of the decrypted log, which are not kept in memory.</summary>
 /// <remarks>A usual entry is read straight from its stored text. Any other entry is parsed, and only that path can find a ciphertext invalid.</remarks>

@@ -1,6 +1,4 @@
-using Hhs.Model.Packing;
-
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>The entries of an encrypted log that are not read yet, and the events for which entries wait.</summary>
 internal sealed class ContentWaits

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Answers the questions of background work about a private object from its keys and a few entries, without decrypting the log.</summary>
 /// <remarks>An answer that begins with "may" is true in case of doubt. The caller then asks the <see cref="DecryptedContents"/>.</remarks>
@@ -72,7 +72,7 @@ internal sealed class ContentsOutline(PrivateObject obj, Keyring keys)
     public static IReplicatedType? TypeOf(Literal.Map create, TypeRegistry types)
     {
         if (types.FindPrivate(create.Text("type") ?? "") is not { } type) return null;
-        return type.CheckCreate(create, types, null) is null && Authority.AuthorityRules.Read(create) is null ? type : null;
+        return type.CheckCreate(create, types, null) is null && Types.Authority.AuthorityRules.Read(create) is null ? type : null;
     }
 
     private DagVersion Latest => obj.Scope.Log.FrontierVersion;

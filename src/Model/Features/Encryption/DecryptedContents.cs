@@ -1,6 +1,4 @@
-using Hhs.Model.Packing;
-
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>
 /// The decrypted view of an end-to-end encrypted object. It decrypts the object's (outer) log into an inner log.

@@ -1,6 +1,4 @@
-using Hhs.Model.Packing;
-
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Reads the entries of an encrypted (outer) log, and appends their valid operations to the decrypted (inner) log.</summary>
 /// <remarks>

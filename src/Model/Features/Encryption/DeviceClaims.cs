@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Says which person each card of a private object names. Cards are large, so it prefers the tags, and parses an entry at most once.</summary>
 internal sealed class DeviceClaims(PrivateObject obj)

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Knows which entries of a private object name each device and its person. That saves the searches for an ordinary writer's right.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>A person's signed statement that a device is no longer theirs, also called a strike. It is permanent, and valid in every object.</summary>
 internal sealed class DeviceRevocation

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Finds the valid entries of managers and owners that may come from a thief or a removed manager. They admit nobody to new keys.</summary>
 /// <remarks>

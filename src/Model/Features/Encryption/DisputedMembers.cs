@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Finds the people who may read only because a removal failed to take effect. They are shut out: they get no new keys.</summary>
 /// <remarks>

@@ -1,6 +1,4 @@
-using Hhs.Model.Packing;
-
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Caches which entries of a decrypted log take effect. A revocation can cancel an entry by taking away its author's right to write.</summary>
 /// <remarks>After one removal, reading a map asks this for every item. So a snapshot has the answers of the latest judge.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>
 /// Background maintenance of a private (encrypted) object: requests missing keys, answers key requests, and closes invitation links that

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>The time that the author of a join or a removal claims. It is part of the entry's salt, so the rules of the log ignore it.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Security.Cryptography;
 
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Decrypts the usual entries of one epoch straight from their stored JSON. In a browser, each takes one call to JavaScript.</summary>
 /// <remarks>It only accepts. <see cref="ContentCipher"/> decides about each entry that it declines.</remarks>

@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Authority;
-
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>
 /// The part of an entry that distributes an encryption key. It holds one box for each recipient. A box is an encrypted copy of the key's seed.

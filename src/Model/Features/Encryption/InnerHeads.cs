@@ -1,6 +1,4 @@
-using Hhs.Model.Packing;
-
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>For entries of an encrypted (outer) log, the latest decrypted entries among them and their ancestors: the heads of the inner log there.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Keeps the recently used judges of a private object, so that versions which differ only in their contents share one.</summary>
 internal sealed class JudgeCache(PrivateObject obj)

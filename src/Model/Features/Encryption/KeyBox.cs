@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Creates and decrypts key boxes. A key box holds the seed of an object's encryption key, encrypted for one reader.</summary>
 /// <remarks>Source: docs/protocol/private.md#boxes.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Finds out who has which key of a private object, from the entries in which current readers have sent keys.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Key derivation (HKDF) for private objects. Each derived key has one purpose.</summary>
 /// <remarks>Source: docs/protocol/private.md#keys.</remarks>

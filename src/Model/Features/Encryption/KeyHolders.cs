@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Tracks who may read a private object at one version, which encryption key to use, and who already has that key.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Decides who may get a key of a private object at one version. All code that sends keys asks <see cref="RecipientOf"/>.</summary>
 /// <remarks>

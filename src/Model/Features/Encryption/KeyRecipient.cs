@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>A reader that receives the encryption keys of a private object: a device, an owner's personal key, or an open invitation link.</summary>
 /// <param name="id">The reader's key id.</param>

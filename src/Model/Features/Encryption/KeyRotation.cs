@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Key rotation: chooses or creates the key that a member encrypts with. Exactly the current readers should have that key.</summary>
 /// <remarks>

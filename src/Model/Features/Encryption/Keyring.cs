@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>The encryption keys of a private object that this device has. They are decrypted from the log, and are held only in memory.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>
 /// Plans the changes that make late texts visible again, without changing anybody's rights.

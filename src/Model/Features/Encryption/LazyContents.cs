@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Opens the <see cref="DecryptedContents"/> of a private object when they are first needed. Until then, it asks their outline.</summary>
 /// <param name="obj">The private object.</param>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Lists the people, devices and invitation links of a private object at one version, and the guests that need a manager's decision.</summary>
 /// <remarks>

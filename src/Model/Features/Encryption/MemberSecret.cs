@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>
 /// The 32-byte secret of a person, a device or an invitation link.

@@ -1,6 +1,4 @@
-using Hhs.Model.Packing;
-
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>The decrypted announcements that a new object replaces a private object.</summary>
 internal sealed class MoveNotes(PrivateObject obj)

@@ -1,6 +1,4 @@
-using Hhs.Model.Packing;
-
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Keeps the JSON of the latest small operations of a decrypted log, and decrypts the others on demand.</summary>
 /// <remarks>

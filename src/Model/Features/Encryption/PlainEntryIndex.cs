@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Lists the entries of a private object that are about rights and keys. Most entries have only content, and change no right.</summary>
 internal sealed class PlainEntryIndex(PrivateObject obj)

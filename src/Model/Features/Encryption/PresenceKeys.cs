@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>The keys with which a member encrypts and decrypts presence values (temporary state, such as a cursor position) in a private object.</summary>
 /// <remarks>

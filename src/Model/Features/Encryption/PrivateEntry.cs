@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>A parsed entry of a private object: its unencrypted parts and its ciphertext.</summary>
 /// <param name="Author">The key id of the signer.</param>

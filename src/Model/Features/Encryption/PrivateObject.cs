@@ -1,7 +1,4 @@
-using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Opaque;
-
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>A private (end-to-end encrypted) object as every peer sees it without keys: its members, their rights, and ciphertext.</summary>
 /// <remarks>

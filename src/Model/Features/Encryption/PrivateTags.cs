@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>The tag keys by which a private object's entries are indexed. Tags describe only the unencrypted parts of an entry.</summary>
 internal static class PrivateTags

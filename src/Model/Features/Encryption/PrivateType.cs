@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>The type of private objects, <c>hhs-actors/sealed_v1</c>. Any peer can store and forward them, but only members can decrypt them.</summary>
 /// <remarks>Source: docs/protocol/private.md.</remarks>

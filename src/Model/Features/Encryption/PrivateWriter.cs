@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Authority;
-
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>
 /// Builds the payloads of a private object. It encrypts a member's operations, and attaches the encryption key for the readers that lack

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>The right of a person or device in a private object. Each right includes the lower ones.</summary>
 internal enum Right

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Finds the removals of members, devices, links and rights after which a private object needs a new key.</summary>
 /// <remarks>

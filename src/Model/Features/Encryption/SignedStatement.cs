@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Authority;
-
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>
 /// Signs and verifies JSON maps that are valid outside any log entry, such as the declaration that a device belongs to a person.

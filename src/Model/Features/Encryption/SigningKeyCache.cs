@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Finds the keys of received entries' authors before validation, so that their signatures can be verified in batches.</summary>
 /// <remarks>

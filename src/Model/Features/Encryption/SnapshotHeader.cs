@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
-using Hhs.Model.Packing;
 
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Names the inputs from which a snapshot of <see cref="DecryptedContents"/> was computed: entries, keys and data types.</summary>
 /// <remarks>More entries and more keys leave a snapshot valid, because they take the usual path afterwards.</remarks>

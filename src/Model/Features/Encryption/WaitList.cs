@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
-using Hhs.Model.Packing;
 
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Entries that wait for events, indexed by event. So an event costs nothing for the entries that wait for other events.</summary>
 /// <param name="ready">Receives each entry when all its events have happened.</param>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sealed;
+namespace Hhs.Model;
 
 /// <summary>Creates and verifies the requests with which a reader proves that she has an invitation to write.</summary>
 /// <remarks>

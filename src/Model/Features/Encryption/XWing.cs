@@ -5,7 +5,7 @@ using Org.BouncyCastle.Crypto.Parameters;
 using Org.BouncyCastle.Crypto.Prng;
 using Org.BouncyCastle.Security;
 
-namespace Hhs.Model.Identity;
+namespace Hhs.Model;
 
 /// <summary>X-Wing key encapsulation, which combines X25519 and ML-KEM-768. The secret is safe as long as either algorithm is.</summary>
 /// <remarks>

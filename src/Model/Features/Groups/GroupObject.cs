@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Opaque;
-
-namespace Hhs.Model.Types.Groups;
+namespace Hhs.Model;
 
 /// <summary>The log of a group. It gives the group an id and a topic, and takes no entry after the first.</summary>
 internal sealed class GroupObject(ObjectScope scope) : ReplicatedObject(scope)

@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Attachments;
-
-namespace Hhs.Model.Types.Groups;
+namespace Hhs.Model;
 
 /// <summary>The group type, <c>hhs-actors/group_v1</c>. Its log has only the create entry, and the project <c>Hhs.Groups</c> holds all other data.</summary>
 internal sealed class GroupType : IReplicatedType

@@ -1,11 +1,10 @@
 using System.Diagnostics;
-using Hhs.Model.States;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
 
-namespace Hhs.Model.Parts;
+namespace Hhs.Model;
 
 /// <summary>The change of a partial copy when it moves to a newer snapshot, in a form that can be reported to subscribers.</summary>
 /// <remarks>

@@ -1,10 +1,9 @@
 using System.Text;
-using Hhs.Model.States;
+using Hhs.Model.Parts;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Set;
 
-namespace Hhs.Model.Parts;
+namespace Hhs.Model;
 
 /// <summary>The extent of a partial copy: the ranges of the object that it loaded from its snapshot.</summary>
 /// <param name="ranges">The ranges loaded from the snapshot.</param>

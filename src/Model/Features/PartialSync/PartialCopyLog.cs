@@ -1,7 +1,6 @@
-using Hhs.Model.States;
 using Hhs.Model.Types.Authority;
 
-namespace Hhs.Model.Parts;
+namespace Hhs.Model;
 
 /// <summary>Builds the start of a partial copy's log: made-up (synthetic) entries that reproduce the contents of a snapshot.</summary>
 /// <remarks>
@@ -73,7 +72,7 @@ internal static class PartialCopyLog
     }
 
     /// <summary>Returns the permissions that control writes to an object, or null if it has none.</summary>
-    public static ObjectAuthority? AuthorityOf(ReplicatedObject obj) => (obj as GuardedObject)?.Authority ?? (obj as Types.Set.ReplicatedSet)?.Authority;
+    public static ObjectAuthority? AuthorityOf(ReplicatedObject obj) => (obj as GuardedObject)?.Authority ?? (obj as ReplicatedSet)?.Authority;
 
     // Merges several ranges of one collection into one, without duplicate items.
     // Ranges can overlap, and one entry can have written items in several ranges, but each entry must be reconstructed only once.

@@ -1,7 +1,7 @@
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
 
-namespace Hhs.Model.Parts;
+namespace Hhs.Model;
 
 /// <summary>Computes the edits that turn one list or text into another, by replacing everything between their common prefix and common suffix.</summary>
 /// <remarks>The caller appends each operation before it asks for the next one, because each insert is placed after the previous one.</remarks>

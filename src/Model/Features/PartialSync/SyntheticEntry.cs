@@ -1,17 +1,15 @@
 using System.Globalization;
 using System.Numerics;
 using System.Text;
-using Hhs.Model.States;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
 using Hhs.Model.Types.Sequence;
-using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Text;
 
-namespace Hhs.Model.Parts;
+namespace Hhs.Model;
 
 /// <summary>
 /// A synthetic entry at the start of a partial copy's log.

@@ -1,7 +1,7 @@
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>Decides whether a write takes effect at its place in the order.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>The declared type of a property.</summary>
 /// <param name="Name"><c>string</c>, <c>int</c>, <c>number</c>, <c>bool</c>, <c>list</c> or <c>map</c>.</param>

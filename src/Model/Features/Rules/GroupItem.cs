@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>One version of an item, as a parsed value, a JSON text or both. Each form is made on demand, on any thread.</summary>
 internal sealed class GroupItem

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>The effect of a whole transaction on one item. An item that does not exist is null.</summary>
 /// <param name="Map">The name of the item's map.</param>

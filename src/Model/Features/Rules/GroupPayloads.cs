@@ -1,7 +1,6 @@
 using System.Text;
-using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>Builds the payloads of a group that <see cref="SpacePayloads"/> lacks.</summary>
 /// <remarks>Source: docs/protocol/groups.md#the-json-of-a-transaction.</remarks>

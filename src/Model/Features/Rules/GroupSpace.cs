@@ -1,7 +1,7 @@
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>Presents the rules and maps of a group as a <see cref="ReplicatedSpace"/>, on which transactions, queries and subscriptions work.</summary>
 /// <remarks>A derived class tells the order, the verdicts and the authors. Not thread-safe. Source: docs/protocol/groups.md.</remarks>

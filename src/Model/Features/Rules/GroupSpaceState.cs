@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>The rules and the items of a group at one place of its order. Its members are the maps that the rules declare or once declared.</summary>
 internal record GroupSpaceState : SpaceState

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>The indexes that queries have built on the maps of a group. A snapshot saves their orders.</summary>
 internal interface IMapIndexSource

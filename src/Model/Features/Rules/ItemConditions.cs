@@ -1,8 +1,6 @@
-using Hhs.Model.Types.Conditions;
 using Hhs.Model.Types.Members;
-using Hhs.Model.Types.Record;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>A transaction's own conditions on a map. They have the form of a record's conditions, on the fields <c>KEY/</c> and <c>KEY/PROPERTY</c>.</summary>
 /// <remarks>Source: docs/protocol/groups.md#operations.</remarks>

@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
 using Hhs.Model.Types.Members;
-using Hhs.Model.Types.Record;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>The immutable items of one map of a group.</summary>
 /// <remarks>

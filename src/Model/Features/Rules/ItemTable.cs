@@ -1,6 +1,4 @@
-using Hhs.Model.Packing;
-
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>The saved items of up to 32 versions of one map, sorted by key. An item that several versions have is stored once.</summary>
 /// <param name="items">The items. A key occurs once for each of its values.</param>

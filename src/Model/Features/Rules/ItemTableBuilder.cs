@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>Merges the versions of a map, and the orders of its indexes, into an <see cref="ItemTable"/>.</summary>
 internal sealed class ItemTableBuilder

@@ -1,7 +1,7 @@
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>Gives each name of a map a member of the space, whether or not any rules declare the name.</summary>
 /// <remarks>No entry adds a map. So the members' numbers are negative, to differ from those of entries. They are local, and decide nothing.</remarks>

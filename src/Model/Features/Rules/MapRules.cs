@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>The declaration of one map. Rules are in the ordinal order of their reasons. An action without a list allows nobody.</summary>
 internal sealed class MapRules(SortedList<string, FieldType> fields, Rule[]? add, Rule[]? edit, Rule[]? remove, Rule[] check)

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>The value of <c>net</c>: for each declared map, the transaction's total change of each <c>int</c> property.</summary>
 /// <remarks>Each map's totals are summed once, so that a rule cannot repeat that work for a few steps.</remarks>

@@ -1,6 +1,4 @@
-using Hhs.Model.Packing;
-
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>A list of items in a few arrays. An item gets an object only when it is read, so a start does no work for the others.</summary>
 /// <param name="keys">All keys, concatenated.</param>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>The writer of a transaction or an amendment, as the rules see her.</summary>
 /// <param name="Person">The person's key id, which is the same on all her devices. Rules read it as <c>author</c>.</param>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>The parsed rules of a group. It is immutable.</summary>
 /// <remarks>A text over a limit is malformed. The limits are part of the format. Source: docs/reference/rules.md.</remarks>

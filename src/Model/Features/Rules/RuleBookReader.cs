@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>Reads the JSON text of a <see cref="RuleBook"/> strictly, and keeps the first reason to refuse it.</summary>
 /// <remarks>A duplicate key or an unknown name is malformed, because a member who reads the text must see the rules that count.</remarks>

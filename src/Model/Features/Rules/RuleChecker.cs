@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>Finds mistakes in a well-formed rule before it is stored, by following which map or item each part of the expression stands for.</summary>
 /// <remarks>It reports only parts that can never do what their author meant. No verdict depends on it.</remarks>

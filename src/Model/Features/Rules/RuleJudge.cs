@@ -1,6 +1,6 @@
 using Hhs.Model.Settling;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>Decides whether the rules allow a transaction or an amendment. Each method returns the first failure, or null.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>The names that the rules of a transaction read. A value is made only when a rule asks for it.</summary>
 internal sealed class TransactionScope(RuleBook book, RuleAuthor author, Func<string, ItemMap> before, Func<string, ItemMap> after,
@@ -19,8 +19,8 @@ internal sealed class TransactionScope(RuleBook book, RuleAuthor author, Func<st
         RuleName.Before => Item.Rules.ValueOf(Item.Before),
         RuleName.After => Item.Rules.ValueOf(Item.After),
         RuleName.Changed => RuleValue.Of(Item.Changed),
-        RuleName.Old => RuleValue.Of(new DeclaredMaps(book, before)),
-        RuleName.New => RuleValue.Of(new DeclaredMaps(book, after)),
+        RuleName.Old => RuleValue.Of(new MapLookup(book, before)),
+        RuleName.New => RuleValue.Of(new MapLookup(book, after)),
         _ => RuleValue.Of(_net ??= new(book, changes)),
     };
 }
@@ -36,13 +36,13 @@ internal sealed class AmendmentScope(RuleBook book, RuleAuthor author, Func<stri
         RuleName.Key => RuleValue.Of(key),
         RuleName.Before => RuleValue.Of(book.Text),
         RuleName.After => RuleValue.Of(newText),
-        RuleName.Old => RuleValue.Of(new DeclaredMaps(book, maps)),
+        RuleName.Old => RuleValue.Of(new MapLookup(book, maps)),
         _ => RuleValue.Error($"'{RuleParser.TextOf(name)}' is not available in amend"),
     };
 }
 
 /// <summary>The value of <c>old</c> or <c>new</c>.</summary>
-internal sealed class DeclaredMaps(RuleBook book, Func<string, ItemMap> maps) : IRuleLookup
+internal sealed class MapLookup(RuleBook book, Func<string, ItemMap> maps) : IRuleLookup
 {
     public RuleValue? Find(string key) => book.Maps.TryGetValue(key, out var rules) ? RuleValue.Of(new Items(rules, maps(key))) : null;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>Reads rules as a developer writes them, which allows <c>$schema</c>, comments, trailing commas and a byte order mark.</summary>
 /// <remarks>Entries have only strict JSON, so the writer removes those additions. Source: docs/reference/rules.md#the-file.</remarks>

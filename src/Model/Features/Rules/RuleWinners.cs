@@ -1,7 +1,6 @@
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>Finds the concurrent entries that a transaction has lost to, if it breaks a rule or its item is gone.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>The items of one version of a map, split by whether a snapshot has their place in an index.</summary>
 /// <param name="Table">The saved items.</param>

@@ -1,7 +1,6 @@
-using Hhs.Model.Types.Conditions;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>Parses the conditions and operations of a transaction that has passed <see cref="WriteFormats.CheckEntry"/>.</summary>
 internal static class TransactionReader

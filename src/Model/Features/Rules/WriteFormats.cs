@@ -1,9 +1,8 @@
 using System.Globalization;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>The formats of a group's writes. They have no author or signature, because the encryption around them has both.</summary>
 /// <remarks>Source: docs/protocol/groups.md#the-json-of-a-transaction.</remarks>

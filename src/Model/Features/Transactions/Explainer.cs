@@ -1,6 +1,7 @@
 using Hhs.Model.Settling;
+using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Space;
+namespace Hhs.Model;
 
 /// <summary>
 /// Explains why an entry, such as a transaction, was rolled back: which conflicting entries won against it, and which rolled-back entries it relied on.

@@ -1,6 +1,6 @@
-using Hhs.Model.Settling;
+using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Space;
+namespace Hhs.Model;
 
 /// <summary>The verdicts of one version of a space whose writes were ordered elsewhere, as in a group. They do not follow from its log.</summary>
 internal interface IGivenVerdicts

@@ -1,6 +1,7 @@
 using Hhs.Model.Settling;
+using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Space;
+namespace Hhs.Model;
 
 /// <summary>The parts in which a space with signed entries and a group's maps differ. <see cref="ReplicatedSpace"/> has the rest.</summary>
 internal interface ISpaceFormat

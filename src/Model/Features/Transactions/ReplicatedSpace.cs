@@ -1,6 +1,4 @@
 using Hhs.Model.Settling;
-using Hhs.Model.States;
-using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
 

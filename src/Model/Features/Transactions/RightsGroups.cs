@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Space;
+namespace Hhs.Model;
 
 /// <summary>Groups the entries of a space that follow the same changes of rights, and precede the same revokes.</summary>
 /// <remarks>

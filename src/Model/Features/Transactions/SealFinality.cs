@@ -1,6 +1,4 @@
-using Hhs.Model.Settling;
-
-namespace Hhs.Model.Types.Space;
+namespace Hhs.Model;
 
 /// <summary>
 /// Tells which entries of a space are final, so that their outcome can no longer change.

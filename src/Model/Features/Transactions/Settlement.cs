@@ -1,7 +1,8 @@
+using Hhs.Model.Types.Space;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Members;
 
-namespace Hhs.Model.Types.Space;
+namespace Hhs.Model;
 
 /// <summary>
 /// The result of ordering and applying all entries of one version of a space.
@@ -10,7 +11,7 @@ namespace Hhs.Model.Types.Space;
 /// <remarks>
 /// Not thread-safe: only the code that runs the space may use it. The values that it returns are immutable. Source: docs/protocol/spaces.md.
 /// </remarks>
-public sealed class Settlement
+internal sealed class Settlement
 {
     private readonly ReplicatedSpace _space;
     private readonly Settled<SpaceState>? _last;

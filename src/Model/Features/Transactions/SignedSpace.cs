@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Space;
+namespace Hhs.Model;
 
 /// <summary>The format <c>space_v1</c>: each entry has its own signature, and is admitted only if it could be applied after its own history.</summary>
 /// <remarks>Source: docs/protocol/spaces.md.</remarks>

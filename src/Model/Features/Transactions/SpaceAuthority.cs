@@ -1,7 +1,7 @@
-using Hhs.Model.Settling;
 using Hhs.Model.Types.Capabilities;
+using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Space;
+namespace Hhs.Model;
 
 /// <summary>The permissions of a space. Grants and revokes are stored in the space's own log.</summary>
 /// <remarks>

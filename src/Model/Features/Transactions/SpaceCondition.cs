@@ -1,6 +1,6 @@
-using Hhs.Model.Types.Conditions;
+using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Space;
+namespace Hhs.Model;
 
 /// <summary>A precondition of a transaction, on the objects (members) in a space.</summary>
 /// <remarks>Source: docs/protocol/types.md#conditions.</remarks>

@@ -1,8 +1,8 @@
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
-using Hhs.Model.Types.Conditions;
+using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Space;
+namespace Hhs.Model;
 
 /// <summary>Parses the payloads of a space, both new payloads from peers and payloads that are already in the log.</summary>
 internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)

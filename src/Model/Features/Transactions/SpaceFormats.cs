@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Authority;
 
-namespace Hhs.Model.Types.Space;
+namespace Hhs.Model;
 
 /// <summary>The payload formats of a space's entries.</summary>
 /// <remarks>Source: docs/protocol/spaces.md#payloads.</remarks>

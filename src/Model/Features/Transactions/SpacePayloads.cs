@@ -1,6 +1,7 @@
 using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Space;
+namespace Hhs.Model;
 
 /// <summary>Builds the unsigned payloads of a space.</summary>
 /// <remarks>Source: docs/protocol/spaces.md#payloads.</remarks>

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Members;
+using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Space;
+namespace Hhs.Model;
 
 /// <summary>
 /// The rules that order the entries of a space, decide whether each is applied or rolled back, and apply it. <c>Settler</c> runs these rules.

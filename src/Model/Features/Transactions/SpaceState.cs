@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Hhs.Model.Types.Members;
 
-namespace Hhs.Model.Types.Space;
+namespace Hhs.Model;
 
 /// <summary>The state of a space after a sequence of entries was applied. It is immutable, and shares unchanged parts with earlier states.</summary>
 /// <param name="Members">The state of each object in the space, by the number of the entry that added the object.</param>

@@ -1,6 +1,6 @@
-using Hhs.Model.States;
+using Hhs.Model.Types.Space;
 
-namespace Hhs.Model.Types.Space;
+namespace Hhs.Model;
 
 /// <summary>
 /// Builds the collections of items that make up a space's snapshot: the space's own lists, the contents of each object in it, and its permissions.

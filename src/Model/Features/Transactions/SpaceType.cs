@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Space;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Model;
 
 /// <summary>
 /// The type of spaces, <c>hhs-actors/space_v1</c>. A space holds several objects in one log, so that transactions can change them together.

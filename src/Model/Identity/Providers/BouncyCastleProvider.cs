@@ -1,7 +1,7 @@
 using Curve = Org.BouncyCastle.Math.EC.Rfc8032.Ed25519;
 using Exchange = Org.BouncyCastle.Math.EC.Rfc7748.X25519;
 
-namespace Hhs.Model.Identity.Providers;
+namespace Hhs.Model;
 
 /// <summary>Ed25519 and X25519 from BouncyCastle. It is slower than libsodium, but as managed code it runs on every platform.</summary>
 internal sealed class BouncyCastleProvider : ICurveProvider

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Identity.Providers;
+namespace Hhs.Model;
 
 /// <summary>Chooses the library for Ed25519 and X25519: libsodium, or BouncyCastle if libsodium cannot be loaded.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Identity.Providers;
+namespace Hhs.Model;
 
 /// <summary>A library that implements Ed25519 and X25519. Providers differ only in which unusual signatures they refuse.</summary>
 /// <remarks>Callers must ensure that keys, seeds and scalars have 32 bytes, and that signatures have 64 bytes.</remarks>

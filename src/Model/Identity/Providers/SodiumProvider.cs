@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 
-namespace Hhs.Model.Identity.Providers;
+namespace Hhs.Model;
 
 /// <summary>Ed25519 and X25519 from the native library in the libsodium NuGet package, which supports most platforms.</summary>
 /// <remarks>It calls the library directly, because signing through NSec took five times as long.</remarks>

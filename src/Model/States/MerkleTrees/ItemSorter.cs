@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>Sorts the items of a snapshot collection by key.</summary>
 /// <remarks>

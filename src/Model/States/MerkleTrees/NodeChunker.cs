@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
-using Hhs.Model.Packing;
 
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>Content-defined chunking of items or child nodes into Merkle tree nodes. The end of a node depends only on the node's contents.</summary>
 /// <remarks>Source: docs/protocol/states.md#where-a-node-ends.</remarks>

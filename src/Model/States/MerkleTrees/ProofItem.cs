@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
-using Hhs.Model.Packing;
 
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>An item in a Merkle proof. A long value is sent either in full or as its digest.</summary>
 /// <remarks>

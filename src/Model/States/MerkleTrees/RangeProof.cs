@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.Packing;
 
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>The Merkle proof of a range: consecutive whole leaves and, for each higher level, the siblings needed to rebuild their parents.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>One named collection in an object's snapshot, such as a record's fields. The object's data type supplies it.</summary>
 /// <param name="Name">The collection's name. For a nested object, the name starts with that object's id.</param>

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>The header of an object's snapshot at one version. It is equal on all replicas that have that version.</summary>
 /// <param name="Object">The object's id.</param>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>One item of a snapshot collection, identified by a key or by its position.</summary>
 /// <param name="Key">The item's key. It is empty in a collection without keys.</param>

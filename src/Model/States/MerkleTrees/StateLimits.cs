@@ -1,4 +1,4 @@
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>Size limits for snapshots and for the proofs that peers send. Input beyond a limit is rejected.</summary>
 internal static class StateLimits

@@ -1,4 +1,4 @@
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>The names of the collections in snapshots. Source: docs/protocol/states.md.</summary>
 internal static class StateNames

@@ -1,8 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.Packing;
 
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>A range of items in a snapshot collection.</summary>
 internal closed record StateRange

@@ -1,4 +1,4 @@
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>An immutable prolly tree over one snapshot collection: a Merkle tree whose shape depends only on its contents.</summary>
 /// <remarks>

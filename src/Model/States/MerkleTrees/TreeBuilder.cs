@@ -1,4 +1,4 @@
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>Builds the Merkle tree of a collection from items that are added in order.</summary>
 internal sealed class TreeBuilder(ContentHash objectId, bool isKeyed)

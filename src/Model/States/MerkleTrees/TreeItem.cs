@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
-using Hhs.Model.Packing;
 
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>An item as a Merkle tree leaf stores it. A long value is replaced by its SHA-256 digest.</summary>
 /// <remarks>Source: docs/protocol/states.md#the-tree.</remarks>

@@ -1,14 +1,10 @@
 using System.Text.Json.Serialization;
-using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
-using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;
-using Hhs.Model.Types.Opaque;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;

@@ -1,7 +1,7 @@
-namespace Hhs.Model.Types.Conditions;
+namespace Hhs.Model;
 
 /// <summary>The result of evaluating a condition at a version.</summary>
-public abstract record ConditionOutcome
+internal abstract record ConditionOutcome
 {
     private ConditionOutcome() { }   // The constructor is private, so the three nested records are the only cases.
 

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Model.Types.Conditions;
+namespace Hhs.Model;
 
 /// <summary>Parses conditions from peers. It handles the combinators and limits that all conditions share, and never throws.</summary>
 /// <remarks>

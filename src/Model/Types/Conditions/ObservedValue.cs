@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Conditions;
+namespace Hhs.Model;
 
 /// <summary>
 /// Limits the size of the values that a condition reports as having seen, so that explanations stay small even if the object's values are large.

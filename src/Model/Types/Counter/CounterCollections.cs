@@ -1,8 +1,7 @@
 using System.Text;
-using Hhs.Model.States;
-using Hhs.Model.Types.Members;
+using Hhs.Model.Types.Counter;
 
-namespace Hhs.Model.Types.Counter;
+namespace Hhs.Model;
 
 /// <summary>Snapshot contents of a counter: the total and the sum of each author.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Numerics;
-using Hhs.Model.Types.Members;
+using Hhs.Model.Types.Counter;
 
-namespace Hhs.Model.Types.Counter;
+namespace Hhs.Model;
 
 /// <summary>The preconditions that a transaction can place on a counter's total: <c>atLeast</c> and <c>atMost</c>.</summary>
 /// <remarks>

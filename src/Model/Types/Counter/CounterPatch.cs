@@ -1,6 +1,7 @@
 using System.Globalization;
+using Hhs.Model.Types.Counter;
 
-namespace Hhs.Model.Types.Counter;
+namespace Hhs.Model;
 
 /// <summary>
 /// Computes the operations that undo changes to a counter or restore an earlier total.

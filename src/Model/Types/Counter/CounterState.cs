@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Numerics;
 using System.Text;
-using Hhs.Model.States;
 using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Counter;

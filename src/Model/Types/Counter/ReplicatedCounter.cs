@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Numerics;
-using Hhs.Model.States;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Conditions;
 

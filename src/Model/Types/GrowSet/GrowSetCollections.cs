@@ -1,7 +1,6 @@
-using Hhs.Model.States;
-using Hhs.Model.Types.Members;
+using Hhs.Model.Types.GrowSet;
 
-namespace Hhs.Model.Types.GrowSet;
+namespace Hhs.Model;
 
 /// <summary>Snapshot contents of a grow-only set: its elements.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>

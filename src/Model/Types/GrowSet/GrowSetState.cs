@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using Hhs.Model.States;
+using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Members;
 
-namespace Hhs.Model.Types.GrowSet;
+namespace Hhs.Model;
 
 /// <summary>The immutable state of a grow-only set that belongs to a space.</summary>
 internal sealed class GrowSetState : MemberState

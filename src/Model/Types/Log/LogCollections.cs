@@ -1,7 +1,6 @@
-using Hhs.Model.States;
-using Hhs.Model.Types.Members;
+using Hhs.Model.Types.Log;
 
-namespace Hhs.Model.Types.Log;
+namespace Hhs.Model;
 
 /// <summary>Snapshot contents of an append-only log: its records.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>

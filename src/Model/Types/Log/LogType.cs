@@ -1,5 +1,3 @@
-using Hhs.Model.States;
-
 namespace Hhs.Model.Types.Log;
 
 /// <summary>The append-only log data type, <c>hhs-actors/log_v1</c>.</summary>

@@ -1,7 +1,5 @@
-using Hhs.Model.States;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Conditions;
-using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Log;
 

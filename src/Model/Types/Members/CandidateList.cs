@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Hhs.Model.Types.Conditions;
+using Hhs.Model.Types.Members;
 
-namespace Hhs.Model.Types.Members;
+namespace Hhs.Model;
 
 /// <summary>
 /// The candidates for the value of one field or register: the writes that no other write has overwritten. Concurrent writes leave several.

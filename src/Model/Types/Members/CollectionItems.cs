@@ -2,9 +2,8 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Numerics;
 using System.Text;
-using Hhs.Model.States;
 
-namespace Hhs.Model.Types.Members;
+namespace Hhs.Model;
 
 /// <summary>
 /// Encodes the items of snapshots. Standalone objects and objects inside a space both use this class, so that equal data gives identical bytes.

@@ -1,6 +1,7 @@
 using Hhs.Model.Types.Conditions;
+using Hhs.Model.Types.Members;
 
-namespace Hhs.Model.Types.Members;
+namespace Hhs.Model;
 
 /// <summary>
 /// A data type's condition, written once as a function of a read-only view of the data.

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Members;
+namespace Hhs.Model;
 
 /// <summary>The conditions <c>has</c> and <c>lacks</c> on sets. The observed value of both is whether the element is in the set.</summary>
 internal static class ElementConditions

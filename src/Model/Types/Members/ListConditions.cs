@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Conditions;
 
-namespace Hhs.Model.Types.Members;
+namespace Hhs.Model;
 
 /// <summary>The condition <c>length</c> on lists, and helpers for the condition <c>elementAt</c>.</summary>
 internal static class ListConditions

@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Members;
+using Hhs.Model.Types.Members;
+
+namespace Hhs.Model;
 
 /// <summary>
 /// Replays the operations on one object of a space into a separate in-memory log.

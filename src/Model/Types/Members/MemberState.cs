@@ -1,5 +1,3 @@
-using Hhs.Model.States;
-
 namespace Hhs.Model.Types.Members;
 
 /// <summary>The immutable state of one object inside a space, after its operations were applied in the total order that all replicas agree on.</summary>

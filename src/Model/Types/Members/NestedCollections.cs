@@ -1,6 +1,4 @@
-using Hhs.Model.States;
-
-namespace Hhs.Model.Types.Members;
+namespace Hhs.Model;
 
 /// <summary>Builds the collections of items that a nested object contributes to its container's snapshot.</summary>
 internal static class NestedCollections

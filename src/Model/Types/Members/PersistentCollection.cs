@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
-using Hhs.Model.States;
 
-namespace Hhs.Model.Types.Members;
+namespace Hhs.Model;
 
 /// <summary>Builds snapshot collections from the immutable dictionaries in which an object inside a space keeps its state.</summary>
 internal static class PersistentCollection

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Members;
+namespace Hhs.Model;
 
 /// <summary>The most recently used replays of one object of a space. All states of that object share the cache.</summary>
 /// <remarks>Each concurrent branch needs its own replay of the whole object. Without a limit, memory would grow with the square of the history.</remarks>

@@ -1,7 +1,7 @@
-using Hhs.Model.States;
 using Hhs.Model.Types.Conditions;
+using Hhs.Model.Types.Members;
 
-namespace Hhs.Model.Types.Members;
+namespace Hhs.Model;
 
 /// <summary>
 /// The state of an object inside a space, for any data type. It holds the object's operations in their agreed order.

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Opaque;
+namespace Hhs.Model;
 
 /// <summary>An object of an unknown type. The hashes and predecessors of its entries are checked, but its payloads are not interpreted.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Opaque;
+namespace Hhs.Model;
 
 /// <summary>The placeholder for an unknown type, whose objects are stored and relayed without being interpreted.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Record;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Model;
 
 /// <summary>Collects writes and removals of record fields, and packs them into as few operations as the size limits allow.</summary>
 internal sealed class FieldWrites

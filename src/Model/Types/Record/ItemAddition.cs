@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Record;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Model;
 
 /// <summary>An amount that is added to a numeric property of an item in a map. The map is stored in the fields of a record.</summary>
 /// <remarks>

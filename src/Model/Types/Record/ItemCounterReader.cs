@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Record;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Model;
 
 /// <summary>
 /// Computes the values of counter properties in a map's items at one version. It also hides the helper fields that store the added amounts.

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Record;
+namespace Hhs.Model;
 
 /// <summary>
 /// Defines how a map's items are stored in the fields of a record. The field <c>KEY/</c> holds an item as it was added.

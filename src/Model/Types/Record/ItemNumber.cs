@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Hhs.Model.Types.Record;
+namespace Hhs.Model;
 
 /// <summary>Parses and formats the numbers and amounts of counters in map items: decimals with at most 15 digits before the point and 9 after it.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Record;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Model;
 
 /// <summary>
 /// Computes the writes that undo changes to a map's items or restore an earlier version.

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Record;
+namespace Hhs.Model;
 
 /// <summary>One change within an <see cref="ItemTransaction"/>, in stored values.</summary>
 /// <param name="Key">The item's key.</param>

@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Record;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Model;
 
 /// <summary>The format of a transaction in a map: one <c>set</c> operation with a mark. Source: docs/protocol/row-transactions.md.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Record;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Model;
 
 /// <summary>
 /// Detects lost updates of a number in a map item.

@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Record;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Model;
 
 /// <summary>Index of the entries that assigned a nested object to a field of a record, across all versions.</summary>
 /// <remarks>

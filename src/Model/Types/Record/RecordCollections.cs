@@ -1,8 +1,7 @@
 using System.Text;
-using Hhs.Model.States;
-using Hhs.Model.Types.Members;
+using Hhs.Model.Types.Record;
 
-namespace Hhs.Model.Types.Record;
+namespace Hhs.Model;
 
 /// <summary>Snapshot contents of a record: its fields, and the collections of the nested objects in those fields.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>

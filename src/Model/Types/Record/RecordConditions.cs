@@ -1,7 +1,7 @@
-using Hhs.Model.Types.Members;
+using Hhs.Model.Types.Record;
 using CandidatesOf = System.Func<string, System.Collections.Generic.IReadOnlyList<Hhs.Model.Types.ConflictCandidate>>;
 
-namespace Hhs.Model.Types.Record;
+namespace Hhs.Model;
 
 /// <summary>
 /// Transaction conditions on the fields of a record.

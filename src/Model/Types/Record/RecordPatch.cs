@@ -1,6 +1,7 @@
+using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
 
-namespace Hhs.Model.Types.Record;
+namespace Hhs.Model;
 
 /// <summary>
 /// Computes the operations that undo changes to a record or restore an earlier version.

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using Hhs.Model.States;
 using Hhs.Model.Types.Members;
+using Hhs.Model.Types.Record;
 
-namespace Hhs.Model.Types.Record;
+namespace Hhs.Model;
 
 /// <summary>The immutable state of a record that belongs to a space. Such a record has no nested objects.</summary>
 internal sealed class RecordState : MemberState

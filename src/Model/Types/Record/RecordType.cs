@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Hhs.Model.States;
 using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Record;

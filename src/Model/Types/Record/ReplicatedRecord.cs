@@ -1,7 +1,6 @@
-using Hhs.Model.Types.Conditions;
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.States;
 using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Record;
 

@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Record;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Model;
 
 /// <summary>Packs the changes of an <see cref="ItemTransaction"/> into one operation, or into parts. An item is never split.</summary>
 internal sealed class TransactionPacker

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Record;
+namespace Hhs.Model;
 
 /// <summary>The place of an entry in a transaction that needs several. Source: docs/protocol/row-transactions.md#parts.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Hhs.Model.Types.Record;
+namespace Hhs.Model;
 
 /// <summary>The format of a transaction's steps: the order of its changes. Source: docs/protocol/row-transactions.md#steps.</summary>
 /// <remarks>

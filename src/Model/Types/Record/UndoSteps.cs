@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Record;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Model;
 
 /// <summary>Computes the steps of a transaction's undo, which passes through the same states in the reverse order.</summary>
 internal sealed class UndoSteps

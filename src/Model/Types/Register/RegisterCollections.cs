@@ -1,7 +1,6 @@
-using Hhs.Model.States;
-using Hhs.Model.Types.Members;
+using Hhs.Model.Types.Register;
 
-namespace Hhs.Model.Types.Register;
+namespace Hhs.Model;
 
 /// <summary>Snapshot contents of a register: its latest concurrent writes.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>

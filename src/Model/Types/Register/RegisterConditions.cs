@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Members;
-
-namespace Hhs.Model.Types.Register;
+namespace Hhs.Model;
 
 /// <summary>
 /// The preconditions that a transaction can place on a register: <c>equals</c>, <c>present</c> and <c>absent</c>.

@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Register;
+using Hhs.Model.Types.Register;
+
+namespace Hhs.Model;
 
 /// <summary>
 /// Computes the operation that undoes changes to a register or restores an earlier value.

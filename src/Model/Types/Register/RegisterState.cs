@@ -1,7 +1,7 @@
-using Hhs.Model.States;
 using Hhs.Model.Types.Members;
+using Hhs.Model.Types.Register;
 
-namespace Hhs.Model.Types.Register;
+namespace Hhs.Model;
 
 /// <summary>The immutable state of a register that belongs to a space.</summary>
 internal sealed class RegisterState : MemberState

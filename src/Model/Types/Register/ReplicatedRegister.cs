@@ -1,4 +1,3 @@
-using Hhs.Model.States;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Conditions;
 

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Hhs.Model.Types.Sequence;
+namespace Hhs.Model;
 
 /// <summary>Index from the elements of a list or text to the entries that delete them.</summary>
 /// <remarks>

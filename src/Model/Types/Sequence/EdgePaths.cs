@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sequence;
+namespace Hhs.Model;
 
 /// <summary>Finds the end of one edge, left or right, of any subtree of a growing tree, in constant time.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Collections;
 
-namespace Hhs.Model.Types.Sequence;
+namespace Hhs.Model;
 
 /// <summary>
 /// The visible elements of a list or text at any version, as a flat array.

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
-using Hhs.Model.Packing;
+using Hhs.Model.Types.Sequence;
 
-namespace Hhs.Model.Types.Sequence;
+namespace Hhs.Model;
 
 /// <summary>The Fugue tree of a list or text, which puts all places that entries ever created into one total order.</summary>
 /// <remarks>

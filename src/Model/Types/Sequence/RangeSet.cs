@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sequence;
+namespace Hhs.Model;
 
 /// <summary>
 /// A set of integers that is stored as ranges. Overlapping or adjacent ranges are merged, so the cost of adding a range does not depend on its length.

@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Sequence;
+using Hhs.Model.Types.Sequence;
+
+namespace Hhs.Model;
 
 /// <summary>The visible elements of a list or text at a recent version, stored as a few differences from the latest version.</summary>
 /// <remarks>

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Conditions;
-using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Sequence;
 

@@ -1,7 +1,4 @@
-using Hhs.Model.Packing;
-using Hhs.Model.States;
 using Hhs.Model.Types.Conditions;
-using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Sequence;
 

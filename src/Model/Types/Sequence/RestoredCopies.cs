@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sequence;
+namespace Hhs.Model;
 
 /// <summary>Recognizes the elements of a list or text that an undo or restore has brought back.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Sequence;
+using Hhs.Model.Types.Sequence;
+
+namespace Hhs.Model;
 
 /// <summary>
 /// One change to a list or text. At <c>Index</c> in the old version, <c>Removed</c> elements are taken out and new elements are put in.

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
-using Hhs.Model.Packing;
 
-namespace Hhs.Model.Types.Sequence;
+namespace Hhs.Model;
 
 /// <summary>Serialization helpers for the stored index of a list or text, which caches the state computed from its log.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
+using Hhs.Model.Types.Sequence;
 
-namespace Hhs.Model.Types.Sequence;
+namespace Hhs.Model;
 
 /// <summary>A parsed operation on a list or text. It names elements by their ids, which have not yet been looked up in the list.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>

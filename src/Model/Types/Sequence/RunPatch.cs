@@ -1,6 +1,7 @@
 using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Sequence;
 
-namespace Hhs.Model.Types.Sequence;
+namespace Hhs.Model;
 
 /// <summary>Computes the operations that undo changes to a list or text, or restore an earlier version.</summary>
 /// <remarks>

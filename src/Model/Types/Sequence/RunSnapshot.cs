@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Sequence;
+namespace Hhs.Model;
 
 /// <summary>
 /// The visible elements of a list or text at an earlier version.

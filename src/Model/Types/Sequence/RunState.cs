@@ -1,9 +1,10 @@
-using Hhs.Model.Types.Authority;
 using System.Collections;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Sequence;
 
-namespace Hhs.Model.Types.Sequence;
+namespace Hhs.Model;
 
 /// <summary>In-memory state of a list or text: all its inserts, deletes and moves, and which elements are visible at the latest version.</summary>
 /// <remarks>

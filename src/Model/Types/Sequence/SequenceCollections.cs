@@ -1,6 +1,6 @@
-using Hhs.Model.States;
+using Hhs.Model.Types.Sequence;
 
-namespace Hhs.Model.Types.Sequence;
+namespace Hhs.Model;
 
 /// <summary>Snapshot contents of a list: its visible items with their ids.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>

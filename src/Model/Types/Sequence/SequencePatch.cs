@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Sequence;
+using Hhs.Model.Types.Sequence;
+
+namespace Hhs.Model;
 
 /// <summary>Undo and restore for a list.</summary>
 internal sealed class SequencePatch(ReplicatedSequence sequence, Patch patch) : RunPatch(sequence.View(patch.Now), patch)

@@ -1,5 +1,3 @@
-using Hhs.Model.States;
-
 namespace Hhs.Model.Types.Sequence;
 
 /// <summary>The list data type, <c>hhs-actors/sequence_v1</c>.</summary>

@@ -1,6 +1,4 @@
-using Hhs.Model.Packing;
-
-namespace Hhs.Model.Types.Sequence;
+namespace Hhs.Model;
 
 /// <summary>
 /// A balanced tree (AVL) that keeps the positions of a list or text in order.

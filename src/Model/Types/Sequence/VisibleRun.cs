@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Sequence;
+using Hhs.Model.Types.Sequence;
+
+namespace Hhs.Model;
 
 /// <summary>A range of elements that one entry inserted consecutively and that are still adjacent in a view.</summary>
 /// <param name="Entry">The number of the insert entry.</param>

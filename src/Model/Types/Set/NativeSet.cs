@@ -1,8 +1,8 @@
-using Hhs.Model.States;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Conditions;
+using Hhs.Model.Types.Set;
 
-namespace Hhs.Model.Types.Set;
+namespace Hhs.Model;
 
 /// <summary>
 /// A replicated set of the type <c>hhs-actors/set_v1</c>.

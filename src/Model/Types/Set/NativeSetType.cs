@@ -1,4 +1,3 @@
-using Hhs.Model.States;
 using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Set;

@@ -1,10 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.States;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Conditions;
-using Hhs.Model.Types.Members;
+using Hhs.Model.Types.Set;
 
-namespace Hhs.Model.Types.Set;
+namespace Hhs.Model;
 
 /// <summary>A replicated set of values or nested objects. This class validates and indexes the set's operations.</summary>
 /// <remarks>

@@ -1,8 +1,4 @@
-using Hhs.Model.States;
-using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Members;
-
-namespace Hhs.Model.Types.Set;
+namespace Hhs.Model;
 
 /// <summary>Snapshot contents of a set: its elements, and the collections of its nested objects.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>

@@ -1,6 +1,7 @@
 using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Set;
 
-namespace Hhs.Model.Types.Set;
+namespace Hhs.Model;
 
 /// <summary>The parsed create payload of a set, for both <c>hhs/set_v1</c> and <c>hhs-actors/set_v1</c>.</summary>
 /// <remarks>Source: docs/protocol/sets.md#create-payloads.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Set;
+namespace Hhs.Model;
 
 /// <summary>The difference of a set between two versions. All lists are in ordinal order.</summary>
 /// <param name="Added">The hashes of the elements that only the end version contains.</param>

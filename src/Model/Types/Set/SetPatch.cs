@@ -1,4 +1,6 @@
-namespace Hhs.Model.Types.Set;
+using Hhs.Model.Types.Set;
+
+namespace Hhs.Model;
 
 /// <summary>Builds the operations that undo changes of a set, or restore an earlier version of it.</summary>
 /// <remarks>

@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
-using Hhs.Model.States;
 using Hhs.Model.Types.Members;
 
-namespace Hhs.Model.Types.Set;
+namespace Hhs.Model;
 
 /// <summary>
 /// The immutable state of a set that belongs to a space.

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Set;
+namespace Hhs.Model;
 
 /// <summary>
 /// The contents of a set at the version <paramref name="at"/>. Changes whose author lacked permission are ignored.

@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using Hhs.Model.States;
 using Hhs.Model.Types.Conditions;
-using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Model.Types.Text;

@@ -1,7 +1,6 @@
-using Hhs.Model.States;
-using Hhs.Model.Types.Sequence;
+using Hhs.Model.Types.Text;
 
-namespace Hhs.Model.Types.Text;
+namespace Hhs.Model;
 
 /// <summary>Builds the data that a snapshot of a text contains: each run (consecutive characters from one insert) that is not deleted, with its id.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>

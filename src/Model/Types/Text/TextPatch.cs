@@ -1,6 +1,6 @@
-using Hhs.Model.Types.Sequence;
+using Hhs.Model.Types.Text;
 
-namespace Hhs.Model.Types.Text;
+namespace Hhs.Model;
 
 /// <summary>Builds the operations that undo changes of a text, or restore an earlier version of it.</summary>
 internal sealed class TextPatch(ReplicatedText runs, Patch patch) : RunPatch(runs.View(patch.Now), patch)

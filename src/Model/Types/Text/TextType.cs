@@ -1,5 +1,3 @@
-using Hhs.Model.States;
-
 namespace Hhs.Model.Types.Text;
 
 /// <summary>The text data type, <c>hhs-actors/text_v1</c>.</summary>

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Hhs.Model.Types;
+namespace Hhs.Model;
 
 /// <summary>A validator for JSON values that can also say which size limit a value exceeds, for error messages.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types;
+namespace Hhs.Model;
 
 /// <summary>The schema of a payload: its required and optional fields, with a check for each field.</summary>
 /// <remarks>

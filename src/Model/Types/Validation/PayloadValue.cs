@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Hhs.Model.Types;
+namespace Hhs.Model;
 
 /// <summary>Limits and checks for the values in the payloads of this library's own data types.</summary>
 internal static class PayloadValue

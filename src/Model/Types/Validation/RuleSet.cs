@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types;
+namespace Hhs.Model;
 
 /// <summary>The protocol rules of an object: how its entries are hashed and signed, which entries are valid, and which take effect.</summary>
 /// <remarks>

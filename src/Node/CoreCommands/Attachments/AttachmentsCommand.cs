@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Attachments;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Files;
+namespace Hhs.Node;
 
 /// <c>hhs attachments</c>: lists the attachments that objects refer to and how much of each is stored, or deletes unreferenced attachments.
 internal static class AttachmentsCommand

@@ -1,11 +1,10 @@
 using System.Diagnostics;
+using Hhs.Actors;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Node.Commands.Files;
-using Hhs.Node.Control;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <c>hhs fetch</c>: downloads attachments of any size, and saves them as files. Running the command again resumes an interrupted download.
 internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? folder, CancellationToken cancel)

@@ -1,10 +1,10 @@
 using System.CommandLine.Parsing;
 using Hhs.Actors.Attachments;
-using Hhs.Actors.Configuration;
 using Hhs.Actors.Node;
 using Hhs.Files;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Files;
+namespace Hhs.Node;
 
 /// <summary>
 /// The option <c>--file</c> of <c>hhs set</c>, <c>add</c> and <c>insert</c>. It stores files as attachments, and writes their references as the values.

@@ -1,6 +1,6 @@
 using Hhs.Actors.Attachments;
 
-namespace Hhs.Node.Commands.Files;
+namespace Hhs.Node;
 
 /// <summary>
 /// Saves attachments into the folder of <c>hhs fetch --to</c>. It skips files that the folder already has, so repeating the command makes no duplicates.

@@ -1,4 +1,4 @@
-namespace Hhs.Node.Commands.Files;
+namespace Hhs.Node;
 
 /// <summary>A progress bar for file transfers. It overwrites one line of standard error, and only if the caller has a terminal.</summary>
 internal sealed class TransferBar(ParseResult parsed) : IDisposable

@@ -1,12 +1,13 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Settings;
 using Hhs.Files;
-using Hhs.Node.Control;
-using Hhs.Sql.Postgres;
+using Hhs.Replicas;
+using Hhs.Sql;
+using Hhs.Sqlite;
 
-namespace Hhs.Node.Commands.Files;
+namespace Hhs.Node;
 
 /// <c>hhs backup</c> and <c>hhs restore</c>: copy the store into a single file, and restore it from that file.
 internal static class BackupCommands

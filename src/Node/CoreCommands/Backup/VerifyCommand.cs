@@ -1,10 +1,11 @@
 using System.Text.Json.Nodes;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 using Spectre.Console;
 
-namespace Hhs.Node.Commands.Inspection;
+namespace Hhs.Node;
 
 /// <summary><c>hhs verify</c>: reads and checks every stored entry again.</summary>
 internal static class VerifyCommand

@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Capabilities;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <c>hhs create caps NAME</c>: creates a permissions object.
 internal static class CreateCaps

@@ -1,8 +1,6 @@
 using Hhs.Model.Types.Record;
-using Hhs.Node.Commands.Groups;
-using Hhs.Node.Commands.Spaces;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <summary><c>hhs create</c>: one subcommand for each type.</summary>
 internal static class CreateCommand

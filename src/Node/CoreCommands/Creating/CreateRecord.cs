@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <c>hhs create record NAME</c>: creates a record, optionally with a schema and initial fields.
 internal static class CreateRecord

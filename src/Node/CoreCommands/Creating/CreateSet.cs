@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Set;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <c>hhs create set NAME</c>: creates a set.
 internal static class CreateSet

@@ -6,9 +6,8 @@ using Hhs.Actors.Objects;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Set;
-using Hhs.Node.Commands.Files;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <c>hhs add</c> and <c>hhs remove</c>: write or remove elements of a set, records of a log, or fields of a record.
 internal static class AddRemoveCommands

@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
 using Hhs.Model.Types.Register;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <summary><c>hhs clear</c>: removes the value of a register.</summary>
 internal static class ClearCommand

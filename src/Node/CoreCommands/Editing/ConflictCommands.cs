@@ -2,9 +2,8 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Node.Commands.Spaces;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <c>hhs conflicts</c> and <c>hhs resolve</c>: list the conflicts between concurrent changes, and choose the value to keep.
 internal static class ConflictCommands

@@ -1,7 +1,8 @@
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <summary>
 /// Remembers the version of an object at which <c>hhs conflicts</c> printed its numbered list of conflicting values.

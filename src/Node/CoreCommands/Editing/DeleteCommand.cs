@@ -2,7 +2,7 @@ using Hhs.Actors.Node;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <summary><c>hhs delete</c>: deletes a range of a text or list.</summary>
 internal static class DeleteCommand

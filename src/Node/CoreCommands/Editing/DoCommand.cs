@@ -1,6 +1,6 @@
 using Hhs.Actors.Objects;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <summary><c>hhs do</c>: applies any operation that an object's data type declares, so a type needs no commands of its own.</summary>
 internal static class DoCommand

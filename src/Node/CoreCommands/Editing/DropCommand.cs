@@ -1,10 +1,9 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
-using Hhs.Actors.Parts;
+using Hhs.Replicas;
 using Hhs.Sql;
-using Hhs.Sql.Postgres;
 
-namespace Hhs.Node.Commands.Parts;
+namespace Hhs.Node;
 
 /// <c>hhs drop</c>: deletes the full or partial copy of an object from this node.
 internal static class DropCommand

@@ -1,10 +1,10 @@
 using System.Globalization;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <summary><c>hhs inc</c>: adds to a counter, or to a number in a row of a map.</summary>
 internal static class IncCommand

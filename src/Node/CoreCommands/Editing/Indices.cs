@@ -1,7 +1,7 @@
 using System.CommandLine.Parsing;
 using Hhs.Actors.Node;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <summary>Parses and checks the indices of a text or list, for <c>hhs insert</c>, <c>delete</c> and <c>move</c>.</summary>
 internal static class Indices

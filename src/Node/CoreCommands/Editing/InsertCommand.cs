@@ -3,9 +3,8 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
-using Hhs.Node.Commands.Files;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <c>hhs insert</c>: inserts into a text or list. A large input is split into as many operations as needed.
 internal static class InsertCommand

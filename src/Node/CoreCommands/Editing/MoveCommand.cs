@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
 using Hhs.Model.Types.Sequence;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <summary><c>hhs move</c>: moves one item of a list.</summary>
 internal static class MoveCommand

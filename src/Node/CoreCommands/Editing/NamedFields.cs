@@ -3,9 +3,9 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Files;
-using Hhs.Files.Reading;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <summary>Translates the field names that users type into operations on a record.</summary>
 /// <remarks>If the record stores a map, as after an import, KEY names an item and KEY/PROPERTY names one of that item's properties.</remarks>

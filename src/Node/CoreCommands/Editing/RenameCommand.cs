@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <c>hhs rename</c>: changes the name of an object on this device.
 internal static class RenameCommand

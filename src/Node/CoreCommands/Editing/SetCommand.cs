@@ -1,9 +1,8 @@
 using Hhs.Actors.Node;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
-using Hhs.Node.Commands.Files;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <summary><c>hhs set</c>: sets a register, a record's field or a map's cell.</summary>
 internal static class SetCommand

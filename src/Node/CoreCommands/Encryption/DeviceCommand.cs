@@ -1,11 +1,10 @@
 using System.Text.Json.Nodes;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Model.Types.Groups;
-using Hhs.Model.Types.Sealed;
-using Hhs.Node.Commands.Nodes;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Members;
+namespace Hhs.Node;
 
 /// <c>hhs device</c> and its subcommand <c>add</c>, which uses the recovery phrase to make this device one of the user's devices.
 internal static class DeviceCommand

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Members;
+namespace Hhs.Node;
 
 /// <c>hhs device</c> and <c>hhs device name</c>: list and name the user's devices, and say where the recovery phrase is stored.
 internal static class DeviceList

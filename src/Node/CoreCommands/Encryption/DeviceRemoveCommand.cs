@@ -1,9 +1,8 @@
 using System.Text.Json.Nodes;
-using Hhs.Actors.Node;
-using Hhs.Actors.Private;
-using Hhs.Node.Commands.Nodes;
+using Hhs.Actors;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Members;
+namespace Hhs.Node;
 
 /// <c>hhs device remove</c>: revokes a lost device, so that it cannot read later changes.
 internal static class DeviceRemoveCommand

@@ -1,10 +1,8 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
-using Hhs.Node.Commands.Nodes;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Members;
+namespace Hhs.Node;
 
 /// <summary>
 /// Implements <c>hhs members OBJECT add</c>, <c>role</c>, <c>remove</c>, <c>close</c> and <c>name</c>, which manage a private object's members.

@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Members;
+namespace Hhs.Node;
 
 /// <summary>
 /// Prints the output of <c>hhs members OBJECT</c>: the members, the late guests and the open invitations.

@@ -1,8 +1,7 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
-using Hhs.Node.Commands.Nodes;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Members;
+namespace Hhs.Node;
 
 /// <c>hhs members OBJECT</c>: lists the users of a private object, and has the subcommands that change them.
 internal static class MembersCommand

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Members;
+namespace Hhs.Node;
 
 /// <c>hhs members OBJECT undo</c>: cancels membership changes that a thief or a malicious manager made, as if they had never been written.
 internal static class MembersUndoCommand

@@ -1,11 +1,9 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
 using Hhs.Groups;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Members;
+namespace Hhs.Node;
 
 /// <summary>The part of <c>hhs members GROUP role</c> and <c>remove</c> that changes a group's owners. It needs an owner's recovery phrase.</summary>
 internal static class OwnerChanges

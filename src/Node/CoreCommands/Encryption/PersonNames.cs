@@ -1,6 +1,7 @@
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Members;
+namespace Hhs.Node;
 
 /// <summary>Translates between the key ids of people or devices and the names that the user gave them.</summary>
 /// <param name="names">The user's names for people and devices.</param>

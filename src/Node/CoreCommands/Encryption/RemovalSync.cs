@@ -1,7 +1,8 @@
+using Hhs.Actors;
 using Hhs.Actors.Node;
-using Hhs.Node.Commands.Nodes;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Members;
+namespace Hhs.Node;
 
 /// <summary>Syncs with peers before and after a member is removed or an invitation is revoked (<c>hhs members OBJECT remove</c> and <c>close</c>).</summary>
 /// <remarks>

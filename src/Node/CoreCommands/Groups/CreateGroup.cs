@@ -1,11 +1,9 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Groups;
-using Hhs.Model.Types.Groups;
-using Hhs.Node.Commands.Spaces;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Groups;
+namespace Hhs.Node;
 
 /// <c>hhs create group NAME</c>: founds a group. It needs no network, even if a relay is the sealer.
 internal static class CreateGroup

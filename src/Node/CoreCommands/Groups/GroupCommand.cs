@@ -1,4 +1,4 @@
-namespace Hhs.Node.Commands.Groups;
+namespace Hhs.Node;
 
 /// <c>hhs group</c>: the commands that only a group has.
 internal static class GroupCommand

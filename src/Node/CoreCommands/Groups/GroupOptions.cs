@@ -1,6 +1,6 @@
-using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Groups;
+namespace Hhs.Node;
 
 /// <summary>The arguments and options that several commands about groups have.</summary>
 internal static class GroupOptions

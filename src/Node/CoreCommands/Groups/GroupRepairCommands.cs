@@ -1,10 +1,7 @@
 using System.Text.Json.Nodes;
-using Hhs.Actors.Node;
 using Hhs.Groups;
-using Hhs.Node.Commands.Members;
-using Hhs.Node.Commands.Nodes;
 
-namespace Hhs.Node.Commands.Groups;
+namespace Hhs.Node;
 
 /// <c>hhs group forget</c>, <c>take-over</c>, <c>end-doubts</c> and <c>reload</c>. Each first connects to the group's peers.
 internal static class GroupRepairCommands

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Groups;
 
-namespace Hhs.Node.Commands.Groups;
+namespace Hhs.Node;
 
 /// <c>hhs group status GROUP</c>: shows this device's right in a group, the writes that wait, and the troubles.
 internal static class GroupStatusCommand

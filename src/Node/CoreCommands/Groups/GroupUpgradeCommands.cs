@@ -1,9 +1,8 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Groups;
-using Hhs.Node.Commands.Nodes;
 
-namespace Hhs.Node.Commands.Groups;
+namespace Hhs.Node;
 
 /// <c>hhs group upgrade</c> and <c>hhs group copy</c>: found a group with the items of a space with rules, or of another group.
 internal static class GroupUpgradeCommands

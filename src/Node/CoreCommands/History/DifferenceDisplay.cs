@@ -1,15 +1,14 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
-using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <summary>One difference between two versions of an object, as <c>hhs history</c> and <c>hhs undo</c> show it.</summary>
 /// <param name="At">The location: an index, a key or a field name. It is empty if the type has no locations.</param>

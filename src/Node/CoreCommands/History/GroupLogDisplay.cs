@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Groups;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <summary>Prints the output of <c>hhs log</c> for a group: the seals of its roster, and then the final writes that this device still has.</summary>
 internal static class GroupLogDisplay

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <c>hhs history</c>: lists who changed an object and when, or shows the differences that one change made.
 internal static class HistoryCommand

@@ -1,10 +1,8 @@
 using System.Text.Json.Nodes;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Parts;
 using Hhs.Groups;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <c>hhs log</c>: prints the entries of an object in the order of their arrival, optionally as a graph.
 internal static class LogCommand

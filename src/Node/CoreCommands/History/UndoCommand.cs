@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <summary><c>hhs undo</c>: reverts a change, or restores a version. <c>hhs restore</c> is for backups.</summary>
 internal static class UndoCommand

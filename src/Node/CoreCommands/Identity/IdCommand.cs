@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
+using Hhs.Actors;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <c>hhs id</c>: shows the identity, and creates it if there is none. Showing the keys needs no store, so it works while a node is running.
 internal static class IdCommand

@@ -1,7 +1,8 @@
 using System.Text.Json.Nodes;
-using Hhs.Actors.Settings;
+using Hhs.Actors;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary><c>hhs id --new-passphrase</c>: sets, changes or removes the passphrase of the identity's file.</summary>
 internal static class NewPassphraseCommand

@@ -1,10 +1,9 @@
 using System.Text.Json.Nodes;
+using Hhs.Actors;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <c>hhs id --new-words</c>: creates a new recovery phrase, because the old one is lost or somebody has seen it.
 internal sealed class NewPhraseCommand

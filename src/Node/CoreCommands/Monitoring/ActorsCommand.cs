@@ -1,9 +1,8 @@
+using Hhs.Actors;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Telemetry;
-using Hhs.Node.Health;
 
-namespace Hhs.Node.Commands.Inspection;
+namespace Hhs.Node;
 
 /// <c>hhs actors</c>: shows the actor tree of the running node, with each actor's current state.
 internal static class ActorsCommand

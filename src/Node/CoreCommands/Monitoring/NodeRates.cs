@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Hhs.Actors.Telemetry;
 
-namespace Hhs.Node.Commands.Inspection;
+namespace Hhs.Node;
 
 /// <summary>Sums this process's Hhs metrics from its creation until its disposal. It listens only during that time, so it costs nothing otherwise.</summary>
 internal sealed class NodeRates : IDisposable

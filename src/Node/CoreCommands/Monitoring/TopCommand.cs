@@ -1,10 +1,9 @@
 using System.Globalization;
 using System.Text.Json;
-using Hhs.Node.Control;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 
-namespace Hhs.Node.Commands.Inspection;
+namespace Hhs.Node;
 
 /// <summary><c>hhs top</c>: shows the current activity of the running node. It refreshes continuously in a terminal, and otherwise prints once.</summary>
 /// <remarks>The node takes one sample for each request. The calling process has the terminal, so it repeats the request and draws the display.</remarks>

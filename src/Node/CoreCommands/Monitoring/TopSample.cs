@@ -1,6 +1,6 @@
 using Hhs.Actors.Node;
 
-namespace Hhs.Node.Commands.Inspection;
+namespace Hhs.Node;
 
 /// <summary>A one-second sample of a node's activity.</summary>
 /// <param name="SessionCount">The number of connected peers.</param>

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Objects;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <c>hhs original</c>: shows or sets which release of the TypeScript implementation an object must stay compatible with.
 internal static class OriginalCommand

@@ -1,4 +1,4 @@
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <summary>
 /// The options <c>--for-originals</c> and <c>--original VERSION</c>. They make a new object readable by the original TypeScript implementation.

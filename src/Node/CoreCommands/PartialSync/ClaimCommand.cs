@@ -2,11 +2,9 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Parts;
-using Hhs.Model.States;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Parts;
+namespace Hhs.Node;
 
 /// <c>hhs claim</c>: signs a snapshot of an object, or checks a signed snapshot against the local full copy.
 internal static class ClaimCommand

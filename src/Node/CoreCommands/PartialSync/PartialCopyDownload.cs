@@ -1,9 +1,9 @@
 using System.Diagnostics;
+using Hhs.Actors;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Parts;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Parts;
+namespace Hhs.Node;
 
 /// <summary>
 /// Downloads a partial copy for <c>hhs join</c>. A partial copy starts from a snapshot that a trusted key has signed.

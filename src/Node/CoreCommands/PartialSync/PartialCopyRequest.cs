@@ -1,9 +1,9 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Parts;
-using Hhs.Model.Types.Groups;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Parts;
+namespace Hhs.Node;
 
 /// <summary>The partial sync options of <c>hhs join</c>: <c>--part</c>, <c>--state-first</c> and <c>--trust</c>.</summary>
 /// <param name="requested">The requested partial copy, or null if none was requested.</param>

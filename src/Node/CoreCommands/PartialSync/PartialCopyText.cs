@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 
-namespace Hhs.Node.Commands.Parts;
+namespace Hhs.Node;
 
 /// <summary>Describes a partial copy, as text or as JSON.</summary>
 internal static class PartialCopyText

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <c>hhs block</c> and <c>hhs unblock</c>: refuse a peer's connections, or accept them again.
 internal static class BlockCommands

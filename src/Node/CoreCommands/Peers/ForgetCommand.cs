@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <c>hhs peers forget</c>: deletes the stored addresses of a peer or tracker, such as a relay that is gone.
 internal static class ForgetCommand

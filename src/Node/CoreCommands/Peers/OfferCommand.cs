@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Node;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <c>hhs offer</c>: shows or sets an object's allow list, which names the peers that may download it.
 internal static class OfferCommand

@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>Validates keys that the user gives to a command as the keys of peers.</summary>
 internal static class PeerKeys

@@ -1,11 +1,10 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Hhs.Actors.LocalDiscovery;
+using Hhs.Actors;
 using Hhs.Actors.Mesh;
-using Hhs.Node.Health;
 using Hhs.Protocols;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <c>hhs peers</c>: lists the peers that are connected to the running node.
 internal static class PeersCommand

@@ -1,9 +1,8 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Parts;
 using Hhs.Model.Types.Capabilities;
-using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <summary><c>hhs permissions</c>: the commands that change a permissions object, and apply it to other objects.</summary>
 internal static class PermissionCommands

@@ -1,11 +1,9 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Parts;
-using Hhs.Actors.Private;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <c>hhs list</c>: lists the objects in the store.
 internal static class ListCommand

@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Files;
+namespace Hhs.Node;
 
 /// <summary>Formats a record that holds a map or a list as a table of items, for <c>hhs show</c>.</summary>
 internal static class MapDisplay

@@ -1,9 +1,4 @@
-using Hhs.Model.Types.Groups;
-using Hhs.Model.Types.Ruled;
-using Hhs.Node.Commands.Parts;
-using Hhs.Node.Commands.Spaces;
-
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <c>hhs show</c>: prints the contents of an object.
 internal static class ShowCommand

@@ -1,13 +1,12 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Groups;
-using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <summary>Formats the items of a group as a table and as JSON, for <c>hhs show</c>.</summary>
 internal static class GroupDisplay

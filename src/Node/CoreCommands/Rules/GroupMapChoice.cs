@@ -1,9 +1,8 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <summary>Applies the option <c>--map</c>, which selects one map of a group.</summary>
 internal static class GroupMapChoice

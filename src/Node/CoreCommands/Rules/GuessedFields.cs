@@ -1,7 +1,6 @@
 using Hhs.Groups;
-using Hhs.Model.Types.Ruled;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <summary>Fills in the <c>fields</c> that rules leave to the records of a C# app, so that <c>hhs rules test</c> can check and run them.</summary>
 /// <remarks>A map gets the properties that the cases write or the rules name. All are optional.</remarks>

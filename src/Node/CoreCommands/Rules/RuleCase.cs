@@ -1,7 +1,6 @@
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <summary>A sample transaction or amendment for <c>hhs rules test</c>.</summary>
 /// <param name="Name">The name in the report.</param>

@@ -1,8 +1,7 @@
 using System.Text.Json;
-using Hhs.Actors.Collections;
-using Hhs.Model.Types.Ruled;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <summary>Reads the cases file of <c>hhs rules test</c>. It refuses unknown names, because a misspelt one would change what a case tests.</summary>
 /// <remarks>Source: docs/reference/rules.md#testing-rules.</remarks>

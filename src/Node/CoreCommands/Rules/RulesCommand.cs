@@ -1,10 +1,8 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
-using Hhs.Model.Types.Ruled;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <summary><c>hhs rules</c>: shows or replaces the rules of a group.</summary>
 internal static class RulesCommand

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
-using Hhs.Model.Types.Ruled;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <summary><c>hhs rules test</c>: checks a file of rules, and judges sample transactions by it. It needs no store and no network.</summary>
 internal static class RulesTestCommand

@@ -1,4 +1,4 @@
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>The options that make a node a member of a cluster. The configuration supplies any value that is not given.</summary>
 internal sealed class ClusterOptions

@@ -1,9 +1,7 @@
-using Hhs.Actors.Node;
 using Hhs.Actors.Relay;
-using Hhs.Node.Control;
-using Hhs.Node.Health;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <c>hhs relay</c>: stores and serves the objects of its peers, within quotas, until Ctrl-C.
 internal static class RelayCommand

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Hhs.Actors.Relay;
-using Hhs.Node.Health;
+using Hhs.Actors;
+using Hhs.Protocols;
 using Hhs.Protocols.Relay;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <c>hhs relay list</c>: shows how much each key stores on a relay, and which keys were refused because of a quota.
 internal static class RelayListCommand

@@ -2,10 +2,10 @@ using Akka.Actor;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
 using Hhs.Protocols.Swarm;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>A discovery source for <c>hhs serve</c>: the peers that each private object was joined through or synced with, before the node's start.</summary>
 /// <remarks>They are not added as ordinary peers, because those are offered all objects, and one group's relay would store the others too.</remarks>

@@ -1,16 +1,13 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
-using Hhs.Node.Clustering;
-using Hhs.Node.Control;
-using Hhs.Node.Health;
+using Hhs.Replicas;
 using Hhs.Sql;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <c>hhs serve</c>: syncs the objects of the store with peers that know their ids, until Ctrl-C.
 internal static class ServeCommand

@@ -1,16 +1,15 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Akka.Actor;
+using Hhs.Actors;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Actors.Telemetry;
 using Hhs.Actors.Tracker;
 using Hhs.Actors.Transport;
-using Hhs.Node.Health;
-using Hhs.Protocols.Handshake;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <c>hhs tracker</c>: runs a server that gives the peers of an object each other's addresses, until Ctrl-C. It has no store and no objects.
 internal static class TrackerCommand
@@ -63,7 +62,7 @@ internal static class TrackerCommand
         TrackerMetrics.Zero();
         var identity = context.Identity;
         FileDescriptorLimit.Require(FileDescriptorLimit.MinForNodes);
-        void Warn(string message) => Output.Failure.Warn(Console.Error, context.Report.Json, message);
+        void Warn(string message) => Hhs.Node.Failure.Warn(Console.Error, context.Report.Json, message);
         var limits = FileDescriptorLimit.CapConnections(TrackerActor.LimitsOf(settings, context.Settings.Transport), Warn);
         var system = ActorSystem.Create("hhs-tracker", context.SystemConfig.WithFallback(NodeStarter.OwnSystemConfig).WithFallback(HhsSettings.Reference));
         try

@@ -1,9 +1,10 @@
 using System.Diagnostics;
+using Hhs.Actors;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>
 /// Syncs a private object to the peers that a new invitation names.

@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
+using Hhs.Actors;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Groups;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>
 /// Joins a private object with the secret key from an invitation.

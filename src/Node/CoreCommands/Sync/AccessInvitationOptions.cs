@@ -1,9 +1,8 @@
 using System.Globalization;
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>The options of <c>hhs share</c> for an invitation that gives access to a private object.</summary>
 internal sealed class AccessInvitationOptions

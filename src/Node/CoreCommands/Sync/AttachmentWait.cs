@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
-using Hhs.Actors.Attachments;
+using Hhs.Actors;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>
 /// Makes <c>hhs sync</c> wait for attachment transfers: this device's automatic downloads, and the uploads to peers that lack an attachment.

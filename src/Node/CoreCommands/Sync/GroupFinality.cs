@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
 using Hhs.Groups;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>The parts of a sync that only a group has: the wait for the sealer, and the troubles that explain a timeout.</summary>
 internal static class GroupFinality

@@ -1,8 +1,9 @@
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Groups;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>The parts of <c>hhs share</c> that differ for a group, whose invitations work only once they are sealed.</summary>
 internal static class GroupInvitations

@@ -1,15 +1,12 @@
 using System.Text.Json.Nodes;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
-using Hhs.Model.Types.Groups;
-using Hhs.Node.Commands.Objects;
-using Hhs.Node.Commands.Parts;
-using Hhs.Node.Control;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <c>hhs join</c>: downloads an object by its id or an invitation, then keeps it in sync.
 internal static class JoinCommand
@@ -68,7 +65,7 @@ internal static class JoinCommand
     private static T? FromStore<T>(CommandContext context, Func<IJournal, T?> read) => context.HasStore ? context.Read(read) : default;
 
     // Prints the invitation before anything is downloaded, so that the user can compare it with what the inviter sees.
-    private static void ShowInvitation(Output.Report report, ObjectInvitation invitation)
+    private static void ShowInvitation(Hhs.Node.Report report, ObjectInvitation invitation)
     {
         string hint = Invitations.FirstWordsOf(invitation);
         string type = invitation.TypeName.Length > 0 ? $" ({invitation.TypeName}, says the invitation)" : "";
@@ -76,8 +73,8 @@ internal static class JoinCommand
             () => new JsonObject
             {
                 ["event"] = "invited", ["id"] = invitation.Object.ToString(), ["type"] = invitation.TypeName, ["begins"] = hint,
-                ["peers"] = Output.JsonLine.Array(ObjectInvitations.PeersOf(invitation), p => p.ToString()),
-                ["trackers"] = Output.JsonLine.Array(invitation.Trackers, t => t.ToString()),
+                ["peers"] = JsonLine.Array(ObjectInvitations.PeersOf(invitation), p => p.ToString()),
+                ["trackers"] = JsonLine.Array(invitation.Trackers, t => t.ToString()),
             },
             () => $"invited to {invitation.Object}{type}, which begins with the words: {hint}");
     }
@@ -125,7 +122,7 @@ internal static class JoinCommand
             : WatchAsync(context.Report, node, handle, cancel));
     }
 
-    private static async Task WatchAsync(Output.Report report, HhsNode node, ObjectHandle handle, CancellationToken cancel)
+    private static async Task WatchAsync(Hhs.Node.Report report, HhsNode node, ObjectHandle handle, CancellationToken cancel)
     {
         using var watching = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         bool isPrivate = (await handle.StatusAsync(CancellationToken.None)).IsPrivate;

@@ -1,9 +1,9 @@
 using System.Diagnostics;
-using Hhs.Actors.LocalDiscovery;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>Searches the local network for the devices that invited this device to an object.</summary>
 /// <remarks>

@@ -1,9 +1,9 @@
-using Hhs.Actors.LocalDiscovery;
-using Hhs.Actors.Node;
+using Hhs.Actors;
 using Hhs.Actors.Settings;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>The options of <c>hhs join</c> and <c>hhs sync</c> that choose the peers and the timeout.</summary>
 internal sealed class PeerOptions

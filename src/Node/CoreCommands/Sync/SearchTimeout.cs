@@ -3,7 +3,7 @@ using Hhs.Actors.Settings;
 using Hhs.Protocols.Relay;
 using Hhs.Protocols.Sync;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>The timeout for getting an object from peers, and the error to report when it expires.</summary>
 /// <remarks>

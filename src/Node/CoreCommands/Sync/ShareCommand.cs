@@ -1,14 +1,12 @@
 using System.Text.Json.Nodes;
-using Hhs.Actors.LocalDiscovery;
+using Hhs.Actors;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Actors.Transport;
-using Hhs.Model.Types.Groups;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
 using QRCoder;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <c>hhs share OBJECT</c>: prints an invitation as a link, a QR code or words.
 internal static class ShareCommand

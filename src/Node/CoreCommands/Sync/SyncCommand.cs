@@ -1,13 +1,10 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Parts;
 using Hhs.Actors.Settings;
-using Hhs.Node.Control;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <c>hhs sync</c>: does the same as <c>hhs join --until-synced</c> for the stored objects. If one object fails, the others are still synced.
 internal static class SyncCommand

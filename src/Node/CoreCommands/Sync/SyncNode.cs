@@ -1,16 +1,13 @@
 using System.Text.Json.Nodes;
-using Hhs.Actors.Attachments;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
 using Hhs.Groups;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
-using Hhs.Node.Control;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>
 /// The node that <c>hhs join</c> and <c>hhs sync</c> use: it connects to the peers, waits until an object is synced, and prints the result.

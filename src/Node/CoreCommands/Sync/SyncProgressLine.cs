@@ -1,12 +1,12 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Globalization;
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Actors.Telemetry;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>Counts the transferred bytes and shows the progress of a sync, on one line that is overwritten. The line is only shown in a terminal.</summary>
 internal sealed class SyncProgressLine : IDisposable

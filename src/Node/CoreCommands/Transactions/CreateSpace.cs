@@ -1,7 +1,7 @@
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <c>hhs create space NAME</c>: creates a space, whose objects change together in transactions.
 internal static class CreateSpace

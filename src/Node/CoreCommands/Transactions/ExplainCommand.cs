@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <summary><c>hhs explain</c>: says why a transaction is committed or rolled back, and whether that is final.</summary>
 internal static class ExplainCommand

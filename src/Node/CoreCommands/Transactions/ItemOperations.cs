@@ -2,10 +2,9 @@ using System.Text.Json;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <summary>Parses the operations and conditions on a map of a group, such as <c>put p1 {"text":"Hello"}</c>.</summary>
 /// <remarks>Items are ordinary JSON, as in an app, so they can contain null. Each method takes the name of its input for error messages.</remarks>

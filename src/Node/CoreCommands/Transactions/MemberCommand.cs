@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <c>hhs member SPACE NAME TYPE</c>: adds an object to a space.
 internal static class MemberCommand

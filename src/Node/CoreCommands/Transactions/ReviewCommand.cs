@@ -1,7 +1,8 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <summary><c>hhs review</c>: lists the rolled-back transactions of a space. It also has the part of <c>hhs resolve</c> that decides them.</summary>
 internal static class ReviewCommand

@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Ruled;
-
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <summary>Reads the files of rules and of their cases, and reports a mistake with the file's name.</summary>
 internal static class RulesFile

@@ -1,10 +1,8 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <summary><c>hhs seal</c>: makes the stored transactions of a space final.</summary>
 internal static class SealCommand

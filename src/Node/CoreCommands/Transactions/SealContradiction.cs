@@ -4,7 +4,7 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <summary>
 /// A warning that a space has seals which contradict each other.

@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
 using Hhs.Groups;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <summary>
 /// Helpers for the commands that work on a space (a set of objects that change together in transactions). They open the space and resolve ENTRY arguments.

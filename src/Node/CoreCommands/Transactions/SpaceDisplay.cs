@@ -3,7 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <summary>Formats the objects of a space as a table and as JSON, for <c>hhs show</c>.</summary>
 internal static class SpaceDisplay

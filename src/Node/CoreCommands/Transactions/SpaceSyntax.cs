@@ -1,8 +1,7 @@
-using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <summary>
 /// Parses the preconditions and operations of <c>hhs tx</c>, such as <c>seats absent 12</c> and <c>stock add -1</c>. See <see cref="OperationParser"/>.

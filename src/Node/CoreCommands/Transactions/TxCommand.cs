@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Spaces;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <c>hhs tx SPACE</c>: runs a transaction in a space.
 internal static class TxCommand

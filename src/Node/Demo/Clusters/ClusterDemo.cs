@@ -1,10 +1,9 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Settings;
-using Hhs.Node.Demo.Nodes;
 
-namespace Hhs.Node.Demo.Clusters;
+namespace Hhs.Node;
 
 /// <c>hhs demo cluster</c>: three nodes on one database act as one peer. Under load, one node is killed and another leaves gracefully.
 internal sealed class ClusterDemo

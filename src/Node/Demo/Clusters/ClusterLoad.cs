@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using Hhs.Node.Demo.Nodes;
 
-namespace Hhs.Node.Demo.Clusters;
+namespace Hhs.Node;
 
 /// <summary>Generates the write load of the cluster demo, by running <c>hhs add</c> at the peers and at the running cluster nodes.</summary>
 internal sealed class ClusterLoad(DemoNode[] nodes)

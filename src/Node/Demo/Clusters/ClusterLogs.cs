@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Node.Demo.Clusters;
+namespace Hhs.Node;
 
 /// <summary>Checks the cluster's logs for lost writes and forks. It reads the database directly, so that it does not rely on the nodes under test.</summary>
 internal sealed class ClusterLogs

@@ -1,8 +1,7 @@
-using Hhs.Node.Demo.Nodes;
-using static Hhs.Node.Demo.Nodes.DemoScreen;
-using static Hhs.Node.Demo.Nodes.DemoStage;
+using static Hhs.Node.DemoScreen;
+using static Hhs.Node.DemoStage;
 
-namespace Hhs.Node.Demo.Clusters;
+namespace Hhs.Node;
 
 /// <summary>Collects the measurements of the cluster demo, and prints its result.</summary>
 internal sealed class ClusterReport(DemoStage stage, DemoNode[] nodes, Dictionary<DemoNode, DemoNodeConfig> endpoints, int objects, int seed)

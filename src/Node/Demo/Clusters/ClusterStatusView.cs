@@ -1,7 +1,6 @@
 using System.Text.Json;
-using Hhs.Node.Demo.Nodes;
 
-namespace Hhs.Node.Demo.Clusters;
+namespace Hhs.Node;
 
 /// <summary>The state of the cluster, parsed from <c>hhs cluster status --json</c>.</summary>
 /// <param name="Nodes">The cluster's nodes, by <c>HOST:PORT</c>.</param>

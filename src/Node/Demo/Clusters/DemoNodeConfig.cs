@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Hhs.Node.Demo.Clusters;
+namespace Hhs.Node;
 
 /// <summary>
 /// The folder and ports of a node in the cluster demo. They stay the same across restarts, so that peers and other nodes find the node again.
@@ -36,7 +36,7 @@ internal sealed record DemoNodeConfig(string Folder, int ClusterPort, int PeerPo
     {
         Directory.CreateDirectory(Folder);
         File.WriteAllText(ConfigFile, $$"""
-            {{(userConfigFile is null ? "" : Commands.InputText.ReadFile(userConfigFile))}}
+            {{(userConfigFile is null ? "" : InputText.ReadFile(userConfigFile))}}
             hhs {
               data-directory = "{{Folder}}"
               identity-file = "{{Path.Combine(Path.GetDirectoryName(Folder)!, "identity.json")}}"

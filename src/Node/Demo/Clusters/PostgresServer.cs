@@ -4,7 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using Npgsql;
 
-namespace Hhs.Node.Demo.Clusters;
+namespace Hhs.Node;
 
 /// <summary>
 /// A temporary PostgreSQL server on 127.0.0.1, which runs as an unprivileged user in a temporary folder. It flushes to disk like a production server.

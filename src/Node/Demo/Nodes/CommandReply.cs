@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
-namespace Hhs.Node.Demo.Nodes;
+namespace Hhs.Node;
 
 /// <summary>The result of a command that a demo ran with <c>--json</c>.</summary>
 /// <param name="Command">The node's name and the command line, for error messages.</param>

@@ -1,14 +1,12 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Akka.Actor;
-using Hhs.Actors.Gossip;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Space;
-using Hhs.Node.Commands;
-using Hhs.Node.Commands.Spaces;
 
-namespace Hhs.Node.Demo.Nodes;
+namespace Hhs.Node;
 
 /// <summary>The hidden command <c>hhs demo-order WORD ...</c>, for the few operations that demos need and no regular command offers.</summary>
 internal static class DemoHelperCommand

@@ -1,10 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using Hhs.Actors.Settings;
-using Hhs.Node.Commands.Files;
-using Hhs.Node.Control;
+using Hhs.Actors;
 
-namespace Hhs.Node.Demo.Nodes;
+namespace Hhs.Node;
 
 /// <summary>A node of a demo. It starts, kills and restarts the node's process, and runs commands on the node.</summary>
 /// <remarks>

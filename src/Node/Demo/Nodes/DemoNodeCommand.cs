@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using Hhs.Actors.Telemetry;
 
-namespace Hhs.Node.Demo.Nodes;
+namespace Hhs.Node;
 
 /// <summary>The hidden command <c>hhs demo-node -- serve ...</c>, which runs a command such as <c>serve</c> or <c>tracker</c> for a demo.</summary>
 /// <remarks>The process exits when its standard input closes, so a killed demo leaves no processes behind. It also counts the bytes sent to peers.</remarks>

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Spectre.Console;
 
-namespace Hhs.Node.Demo.Nodes;
+namespace Hhs.Node;
 
 /// <summary>Prints the steps and progress of a running demo, and with <c>--verbose</c> its commands. It prints nothing with <c>--json</c>.</summary>
 internal sealed partial class DemoScreen(Report report, bool isVerbose)

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Hhs.Node.Demo.Nodes;
+namespace Hhs.Node;
 
 /// <summary>
 /// Owns the temporary folder, nodes, phases and result of a demo. Disposing kills the nodes, and deletes the folder except with <c>--keep</c>.

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 
-namespace Hhs.Node.Demo.Nodes;
+namespace Hhs.Node;
 
 /// <summary>Steps that involve several nodes of a demo: disconnecting them, connecting them, and waiting until they agree.</summary>
 internal static class DemoSteps

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 
-namespace Hhs.Node.Demo.Nodes;
+namespace Hhs.Node;
 
 /// <summary>A child process of <c>hhs</c> that a demo has started.</summary>
 internal sealed class NodeProcess : IAsyncDisposable

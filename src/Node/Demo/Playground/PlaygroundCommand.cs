@@ -3,9 +3,8 @@ using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Node.Playground;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <c>hhs playground</c>: serves a demo page with several peers until Ctrl-C, and runs an in-memory node through which other peers can join.
 internal static class PlaygroundCommand

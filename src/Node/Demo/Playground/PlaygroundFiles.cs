@@ -1,4 +1,4 @@
-namespace Hhs.Node.Playground;
+namespace Hhs.Node;
 
 /// <summary>The static files of the playground page, with their content types.</summary>
 /// <remarks>The files are listed once at startup. A request is only a key into that list and never a file path, which prevents path traversal.</remarks>

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using Hhs.Actors.Transport;
+using Hhs.Actors;
 using Microsoft.AspNetCore.Http;
 
-namespace Hhs.Node.Playground;
+namespace Hhs.Node;
 
 /// <summary>The web server of the playground on 127.0.0.1. It also serves <c>/peer.json</c>, with the address of the node through which pages sync.</summary>
 internal sealed class PlaygroundSite : IAsyncDisposable

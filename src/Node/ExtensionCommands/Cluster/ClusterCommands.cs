@@ -1,9 +1,7 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
-using Hhs.Node.Clustering;
-using Hhs.Node.Health;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <c>hhs cluster</c>: shows the cluster that the running node belongs to, or removes a dead node from it.
 internal static class ClusterCommands

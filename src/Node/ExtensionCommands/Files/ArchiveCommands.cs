@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Files;
 
-namespace Hhs.Node.Commands.Files;
+namespace Hhs.Node;
 
 /// <summary>Implements <c>hhs export --archive</c>, and the import of such an archive by <c>hhs import</c>.</summary>
 internal static class ArchiveCommands

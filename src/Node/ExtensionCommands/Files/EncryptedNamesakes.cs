@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Files;
+namespace Hhs.Node;
 
 /// <summary>Keeps an import from putting the exported rows of a group or a private object into a new, unencrypted map.</summary>
 internal static partial class EncryptedNamesakes

@@ -1,10 +1,9 @@
 using System.Text.Json.Nodes;
-using Hhs.Actors.Node;
+using Hhs.Actors;
 using Hhs.Files;
 using Hhs.Model.Types.Text;
-using Hhs.Node.Commands.Spaces;
 
-namespace Hhs.Node.Commands.Files;
+namespace Hhs.Node;
 
 /// <c>hhs export</c>: writes an object's rows as a file that spreadsheets can open, or objects with their history as an archive.
 internal static class ExportCommand

@@ -1,11 +1,11 @@
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Files;
-using Hhs.Files.Reading;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Files;
+namespace Hhs.Node;
 
 /// <c>hhs import</c>: imports the rows of a file into an object, or the objects of an archive into the store.
 internal static class ImportCommand

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Files;
 
-namespace Hhs.Node.Commands.Files;
+namespace Hhs.Node;
 
 /// <summary>Prints the summary of an import as text or as JSON.</summary>
 internal static class ImportSummary

@@ -3,12 +3,13 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using CsvHelper;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Files.Spelling;
+using Hhs.Files;
 using Hhs.Sql;
 
-namespace Hhs.Node.Commands.Objects;
+namespace Hhs.Node;
 
 /// <c>hhs query SQL</c>: runs a read-only SQL query in which each object is a table.
 internal static partial class QueryCommand

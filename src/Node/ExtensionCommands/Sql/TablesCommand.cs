@@ -1,10 +1,10 @@
 using System.Data.Common;
 using System.Text.Json.Nodes;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Sql;
-using Hhs.Sql.Postgres;
 
-namespace Hhs.Node.Commands.Files;
+namespace Hhs.Node;
 
 /// <c>hhs tables</c>: mirrors objects as tables in SQLite or PostgreSQL, which <c>hhs serve</c> keeps up to date.
 internal static class TablesCommand

@@ -2,12 +2,11 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>
 /// The options that all <c>hhs create</c> subcommands share (name, seed, permissions, encryption, copy), and the code that creates and names the object.

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>The options for the initial contents of a new object: <c>--initial</c>, <c>--element</c> and <c>--value</c>.</summary>
 internal sealed class InitialOptions

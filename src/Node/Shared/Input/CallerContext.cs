@@ -1,4 +1,4 @@
-namespace Hhs.Node.Commands.Files;
+namespace Hhs.Node;
 
 /// <summary>
 /// Hidden options that describe the calling process to a command: its working folder, its standard input, and whether it has a terminal.

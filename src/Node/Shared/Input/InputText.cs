@@ -1,7 +1,7 @@
-using Hhs.Files.Reading;
+using Hhs.Files;
 using Microsoft.Win32.SafeHandles;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>A strict reader for text from files, pipes and arguments, which accepts the encodings that Windows, macOS and spreadsheets write.</summary>
 /// <remarks>

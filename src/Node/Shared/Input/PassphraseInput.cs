@@ -1,8 +1,9 @@
 using System.Globalization;
+using Hhs.Actors;
 using Hhs.Actors.Settings;
 using Microsoft.Win32.SafeHandles;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Reads the identity's passphrase from a file descriptor, the environment or a prompt.</summary>
 /// <remarks>The passphrase is never an argument, because other users of the machine can see arguments.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>A command whose arguments are completed by the calling process before the command runs, for example with the contents of a file.</summary>
 /// <remarks>

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
-using Hhs.Actors.Private;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>
 /// Shows a recovery phrase, and reads one from standard input. The phrase is never an argument, because other users of the machine can see arguments.

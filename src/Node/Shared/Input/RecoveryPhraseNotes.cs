@@ -1,7 +1,8 @@
+using Hhs.Actors;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Messages about where the recovery phrase is stored, based on the current state of the store.</summary>
 internal static class RecoveryPhraseNotes

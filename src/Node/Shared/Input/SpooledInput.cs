@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Hhs.Files;
 
-namespace Hhs.Node.Commands.Files;
+namespace Hhs.Node;
 
 /// <summary>
 /// A temporary file that holds a copy of standard input or a pipe, and is deleted on disposal.

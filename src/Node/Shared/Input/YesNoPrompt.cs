@@ -1,4 +1,4 @@
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Asks the user a yes-or-no question.</summary>
 internal static class YesNoPrompt

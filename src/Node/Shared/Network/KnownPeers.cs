@@ -1,10 +1,12 @@
 using System.Diagnostics;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>
 /// Starts a node for a command that needs the latest changes first. The node connects to the peers that the objects were synced with before.

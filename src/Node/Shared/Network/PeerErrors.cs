@@ -1,14 +1,11 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using Hhs.Actors.BlindRelay;
-using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDiscovery;
+using Hhs.Actors;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Relay;
 using Hhs.Actors.Tracker;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>Collects a node's failures with peers, relays and trackers, and prints each new failure once on standard error.</summary>
 internal sealed class PeerErrors
@@ -106,7 +103,7 @@ internal sealed class PeerErrors
         }
         bool isNew = !_lastFailures.TryGetValue(failed.Address, out var before) || before.Detail != failed.Detail || before.IsReplaced;
         _lastFailures[failed.Address] = failed;
-        if (isNew && !failed.IsReplaced) Output.Failure.Warn(Console.Error, json, Text(failed));
+        if (isNew && !failed.IsReplaced) Hhs.Node.Failure.Warn(Console.Error, json, Text(failed));
     }
 
     private void Record(TrackerProtocol.TrackerFailed failed, bool json)
@@ -115,7 +112,7 @@ internal sealed class PeerErrors
         bool isNew = _trackerErrors.GetValueOrDefault(failed.Tracker) != text;
         _trackerErrors[failed.Tracker] = text;
         MarkTried(failed.Tracker);
-        if (isNew) Output.Failure.Warn(Console.Error, json, text);
+        if (isNew) Hhs.Node.Failure.Warn(Console.Error, json, text);
     }
 
     private void Record(MeshProtocol.RelayFull full, bool json)
@@ -123,14 +120,14 @@ internal sealed class PeerErrors
         if (_quotaRefusals.Count < RememberedMax) _quotaRefusals[full.Refused.Id] = full;
         bool isNew = !_tried.ContainsKey((full.Relay, full.Refused.Limit));
         MarkTried((full.Relay, full.Refused.Limit));
-        if (isNew) Output.Failure.Warn(Console.Error, json, RelayQuotaText.Warning(full));
+        if (isNew) Hhs.Node.Failure.Warn(Console.Error, json, RelayQuotaText.Warning(full));
     }
 
     private void Record(BlindRelayStatus status, bool json)
     {
         _blindRelayErrors.TryGetValue(status.Relay, out string? before);
         _blindRelayErrors[status.Relay] = status.Error;
-        if (status.Error != before) Output.Failure.Warn(Console.Error, json, Report.Visible($"{status}"));
+        if (status.Error != before) Hhs.Node.Failure.Warn(Console.Error, json, Report.Visible($"{status}"));
     }
 
     private static bool IsDiscoveredLocally(PeerAddress address) => LocalDiscoveryActor.IsLocalDiscoveryAddress(address.Endpoint);
@@ -165,7 +162,7 @@ internal sealed class PeerErrors
             Receive<TrackerProtocol.TrackerFailed>(failed => errors.Record(failed, json));
             Receive<TrackerProtocol.TrackerAnswered>(answered => errors.MarkTried(answered.Tracker));
             Receive<JournalProtocol.JournalFailed>(failed => errors.StoreError = failed.Reason);
-            Receive<RelayProtocol.Stopped>(stopped => Output.Failure.Warn(Console.Error, json, $"no longer synced: {stopped.Why.Detail}"));
+            Receive<RelayProtocol.Stopped>(stopped => Hhs.Node.Failure.Warn(Console.Error, json, $"no longer synced: {stopped.Why.Detail}"));
         }
     }
 }

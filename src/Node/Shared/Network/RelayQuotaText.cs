@@ -1,9 +1,9 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Private;
 using Hhs.Protocols.Relay;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>Messages about objects that a relay refuses to store because a quota is reached.</summary>
 internal static class RelayQuotaText

@@ -1,7 +1,7 @@
 using System.Globalization;
-using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>Shows the progress of downloading the user's private objects, on one line that is overwritten. The line is only shown in a terminal.</summary>
 internal sealed class RestoreProgressLine(Report report)

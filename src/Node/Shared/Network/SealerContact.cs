@@ -1,11 +1,11 @@
 using System.Diagnostics;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Tracker;
 using Hhs.Groups;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>A node that has tried to reach the sealer of a group, for a command that changes the members or invitations.</summary>
 /// <remarks>The group stores such a request, and asks again at each sync. So a command need not wait for a sealer that is away.</remarks>

@@ -1,6 +1,6 @@
 using Hhs.Actors.Settings;
 
-namespace Hhs.Node.Commands.Nodes;
+namespace Hhs.Node;
 
 /// <summary>The options for the TLS certificates of <c>wss://</c>. The configuration supplies any value that is not given.</summary>
 internal sealed class TlsOptions

@@ -1,7 +1,7 @@
 using Hhs.Actors.Attachments;
-using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Finds attachments by the names that users type, and formats attachments for display.</summary>
 internal static class AttachmentNames

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Formats one of the conflicting values that concurrent operations have written.</summary>
 internal static class CandidateDisplay

@@ -1,16 +1,14 @@
 using System.Globalization;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
-using Hhs.Actors.Configuration;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Actors.Telemetry;
-using Hhs.Actors.Transport;
-using Hhs.Node.Clustering;
-using Hhs.Node.Control;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Holds the global options of one command, and opens the store or starts a node for that command.</summary>
 internal sealed class CommandContext

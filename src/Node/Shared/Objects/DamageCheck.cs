@@ -1,7 +1,9 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>
 /// Reports entries that are missing because they were found damaged and quarantined. A command that only reads prints a warning.

@@ -1,11 +1,12 @@
+using Hhs.Actors;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
-using Hhs.Peer.App;
-using Hhs.Peer.Store;
-using Hhs.Peer.Login;
+using Hhs.Login;
+using Hhs.Loop;
+using Hhs.Peer;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Gives <c>hhs list</c>, <c>show</c>, <c>verify</c> and <c>backup</c> access to the folder of an app's <c>HhsPeer</c>.</summary>
 /// <remarks>No command migrates the folder, because the app may still be of a release that could not open it afterwards.</remarks>

@@ -1,12 +1,11 @@
 using System.Text.Json.Nodes;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Formats the messages which say that this device has lost its access to a private object.</summary>
 /// <param name="End">How the access ended.</param>

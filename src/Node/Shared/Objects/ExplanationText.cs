@@ -3,7 +3,7 @@ using Hhs.Actors.Spaces;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Node.Commands.Spaces;
+namespace Hhs.Node;
 
 /// <summary>
 /// Formats, as text or as JSON, why an entry of a space (such as a transaction) is committed or rolled back. The wording comes from <see cref="SpaceText"/>.

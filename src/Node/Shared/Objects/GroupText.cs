@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
 using Hhs.Groups;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>The phrases about a group's status that several commands print.</summary>
 internal static class GroupText

@@ -1,4 +1,4 @@
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>
 /// Marks the rows of a private object that exist only on this device. A removed device can keep writing until it learns of its removal.

@@ -1,8 +1,8 @@
-using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>
 /// Warns when a command could read only part of an object. The user could not tell from the result, such as a sum or an exported file, that data is missing.

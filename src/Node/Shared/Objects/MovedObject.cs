@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Ruled;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>
 /// Reports that a private object has been replaced by a copy, and switches to that copy on request.

@@ -1,7 +1,7 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Refuses a command that does not apply to a group, and says what to do instead.</summary>
 /// <param name="Command">The command, without <c>hhs</c>.</param>

@@ -1,10 +1,9 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Parts;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>
 /// Shared parts of the commands that work on one object: the OBJECT argument, <c>--child</c>, opening the object, and printing the written entry.

@@ -2,18 +2,15 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
-using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>The contents of an object as <c>hhs show</c> prints them: JSON for scripts, or a table and a summary line for people.</summary>
 internal sealed record ObjectDisplay(StreamingJsonObject Json, IReadOnlyList<string> Columns, IEnumerable<IReadOnlyList<string>> Rows, string Summary)
@@ -30,7 +27,7 @@ internal sealed record ObjectDisplay(StreamingJsonObject Json, IReadOnlyList<str
         RegisterType.Id => RegisterAsync(new(handle), at),
         SequenceType.Id => ListAsync(new(handle), at),
         SetType.Id or NativeSetType.Id => SetAsync(handle, at),
-        SpaceType.Id => Spaces.SpaceDisplay.ReadAsync(handle, at),
+        SpaceType.Id => SpaceDisplay.ReadAsync(handle, at),
         PrivateType.Id => Unreadable(
             "end-to-end encrypted: this device has no access, or no key yet. If the object is yours, run 'hhs device add' with your recovery phrase"),
         TextType.Id => TextAsync(new(handle), at),
@@ -94,7 +91,7 @@ internal sealed record ObjectDisplay(StreamingJsonObject Json, IReadOnlyList<str
             ["type"] = f.Child is { } child ? kinds[child] : null, ["conflict"] = f.IsDisputed,
         });
         var all = new StreamingJsonObject { ["fields"] = json, ["conflicts"] = conflicts };
-        if (await Files.MapDisplay.ReadAsync(record, fields, all, ConflictsText(conflicts), at) is { } map) return map;
+        if (await MapDisplay.ReadAsync(record, fields, all, ConflictsText(conflicts), at) is { } map) return map;
         return new(
             all,
             ["field", "value", ""],

@@ -3,9 +3,9 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Groups;
 using Hhs.Model.Types.Space;
-using Hhs.Node.Commands.Spaces;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>This device's rolled-back writes in a group or space, which wait in its review, and its refused changes of a group's members.</summary>
 /// <param name="Writes">The writes.</param>

@@ -4,8 +4,9 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Set;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>
 /// Performs the writes of an import so that it can be resumed after an interruption.

@@ -1,12 +1,14 @@
 using System.Collections.Concurrent;
+using Hhs.Actors;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
-using Hhs.Peer;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>
 /// Gives one command access to the objects of a store, either through a full node or through a lightweight <c>LoopPeer</c>, which has no actors.

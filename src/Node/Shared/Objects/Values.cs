@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Parses and formats values on the command line. A value is plain text unless the user asks for JSON.</summary>
 internal static class Values

@@ -1,4 +1,4 @@
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Options that every command takes.</summary>
 internal static class GlobalOptions

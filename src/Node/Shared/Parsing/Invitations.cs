@@ -1,9 +1,9 @@
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Node;
 using Hhs.Actors.Tracker;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Parses and builds invitations for the command line, and turns errors into messages for the user.</summary>
 internal static class Invitations

@@ -1,8 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Actors.Node;
-using Hhs.Actors.Private;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Parses public keys and key ids from the command line.</summary>
 internal static class Keys

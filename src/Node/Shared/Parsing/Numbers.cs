@@ -2,7 +2,7 @@ using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Numerics;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Parsers for whole numbers on the command line. They replace the built-in parser, whose error message names a .NET type.</summary>
 internal static class Numbers

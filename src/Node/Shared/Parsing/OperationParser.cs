@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Numerics;
 using Hhs.Actors.Spaces;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>
 /// Parses conditions and operations that the user types as words, such as <c>add 5</c>. Each data type declares its own syntax in its <c>TypeDescription</c>.

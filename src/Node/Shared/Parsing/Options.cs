@@ -1,4 +1,4 @@
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Factory methods for the kinds of options that many commands have.</summary>
 internal static class Options

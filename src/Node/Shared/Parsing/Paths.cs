@@ -1,7 +1,7 @@
 using System.CommandLine.Parsing;
-using Hhs.Actors.Configuration;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Parses paths on the command line and expands <c>~</c>, which a shell does not do in <c>--file=~/sale.json</c> or inside quotes.</summary>
 internal static class Paths

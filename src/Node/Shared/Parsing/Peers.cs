@@ -1,7 +1,7 @@
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Parses peer addresses and listening addresses from the command line.</summary>
 internal static class Peers

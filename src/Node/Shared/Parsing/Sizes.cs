@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Parses and formats sizes in bytes, such as <c>512MiB</c>, <c>10 GiB</c> or <c>4096</c>.</summary>
 internal static class Sizes

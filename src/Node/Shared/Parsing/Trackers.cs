@@ -1,6 +1,6 @@
 using Hhs.Actors.Tracker;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Defines and parses the option <c>--tracker</c>. A tracker is a server that knows the addresses of peers.</summary>
 internal static class Trackers

@@ -1,10 +1,7 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
-namespace Hhs.Node.Commands;
+namespace Hhs.Node;
 
 /// <summary>Maps between the ids of object types and their short names on the command line.</summary>
 internal static class TypeNames

@@ -1,8 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>The store of an app: a <see cref="SqliteJournal"/> that deals with damage by itself, and words its errors for an app.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Words the errors of an app's store. The database's own messages advise the operator of a node.</summary>
 internal static class StoreErrors

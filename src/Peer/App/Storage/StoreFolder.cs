@@ -1,10 +1,10 @@
 using System.Runtime.Versioning;
-using Hhs.Actors.Configuration;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
-using Hhs.Peer.Store;
+using Hhs.Loop;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Locks an app's folder, and opens or erases the store in it. <see cref="DeviceFiles"/> lists the files.</summary>
 /// <remarks>The lock outlasts the open store, so that the next user's peer cannot enter the folder while it is being erased.</remarks>

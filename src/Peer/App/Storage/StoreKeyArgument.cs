@@ -1,4 +1,4 @@
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Checks the value that an app assigns to <see cref="HhsPeer.StoreKey"/>, or one of its old keys.</summary>
 internal static class StoreKeyArgument

@@ -1,7 +1,9 @@
 using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Replaces a device's closed database by a copy with another key. The caller holds the folder's lock.</summary>
 /// <remarks>

@@ -1,8 +1,10 @@
 using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
-using Hhs.Peer.Store;
+using Hhs.Loop;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Refuses a folder that does not fit <see cref="HhsPeer.StoreKey"/>, before a migration, a repair or SQLite can change a file in it.</summary>
 /// <param name="files">The folder.</param>

@@ -1,7 +1,7 @@
 using System.Runtime.Versioning;
-using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>
 /// Allows access to a store's key file only while the store is open, because afterwards the folder may be erased or belong to another peer.

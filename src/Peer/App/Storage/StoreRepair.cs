@@ -1,7 +1,9 @@
 using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Rebuilds a device's database from its intact records when SQLite reports it as corrupt. A device has no operator who could do that.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Tells why the current code calls the peer, also after an await. A mark lasts until its async method or task ends.</summary>
 internal sealed class CallCauses

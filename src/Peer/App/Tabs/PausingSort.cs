@@ -1,4 +1,4 @@
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>A stable merge sort that can pause. The library's sort would block a browser's UI thread for a second with 10,000 items.</summary>
 internal static class PausingSort

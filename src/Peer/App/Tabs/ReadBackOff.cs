@@ -1,4 +1,4 @@
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Exponential back-off for a tab that takes the store only to read, while the user is elsewhere. Such a tab may poll without end.</summary>
 /// <remarks>Reads are delayed instead of held until the user returns, because the app may read in order to write.</remarks>

@@ -1,9 +1,9 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Wraps a query that needs all items of a map. While many are unread, each request reads only some, so that the UI thread stays free.</summary>
 /// <param name="query">The query.</param>

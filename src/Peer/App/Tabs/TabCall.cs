@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>The ways in which a call uses turns.</summary>
 internal enum CallKind

@@ -1,4 +1,6 @@
-namespace Hhs.Peer.App;
+using Hhs.Loop;
+
+namespace Hhs.Peer;
 
 /// <summary>The unfinished calls of a tab. They start in the order in which they were made, also if they are repeated. Use it on the given loop.</summary>
 /// <param name="loop">The loop of <see cref="TabTurns"/>.</param>

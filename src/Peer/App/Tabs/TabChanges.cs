@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Objects;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Streams an object's changes over all turns. The entries that other tabs have stored in between come as one change.</summary>
 /// <remarks>A change is shown after its commit. Each turn resumes from the last change that was shown, so none is lost or repeated.</remarks>

@@ -1,7 +1,7 @@
-using Hhs.Peer.Sessions;
-using Hhs.Protocols.Sync;
+using Hhs.Loop;
+using Hhs.Protocols;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>A connection of a tab. A frame leaves only after all earlier writes are committed, so that no peer gets an entry that this device loses.</summary>
 internal sealed class TabFrames(IFrameTransport connection, TabTurn turn) : IFrameTransport

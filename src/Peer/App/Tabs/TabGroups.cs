@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using Hhs.Actors.Objects;
 using Hhs.Groups;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Keeps the items that each group has shown. A group has new versions in each turn, and needs the old items to resume a stream.</summary>
 internal sealed class TabGroups

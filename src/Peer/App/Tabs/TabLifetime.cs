@@ -1,7 +1,9 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>The lifetime of an <see cref="HhsPeer"/> in a browser's tab. All tabs are one device, and take turns with its store.</summary>
 /// <remarks>

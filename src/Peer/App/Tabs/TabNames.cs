@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Keeps the local names of the app's collections over all turns, and follows the joins of other tabs.</summary>
 internal sealed class TabNames(TabObjectHost host)

@@ -1,11 +1,12 @@
 using System.Collections.Concurrent;
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Protocols.Presence;
+using Hhs.Loop;
+using Hhs.Protocols;
 using Hhs.Protocols.Relay;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>The host of the app's handles in a tab. It passes each request to the peer of the current turn, or of the next one.</summary>
 internal sealed class TabObjectHost : IObjectHost, IPermissionsHost

@@ -1,8 +1,8 @@
-using Hhs.Actors.Node;
-using Hhs.Protocols.Presence;
-using static Hhs.Protocols.Presence.PresenceRequest;
+using Hhs.Protocols;
+using Hhs.Replicas;
+using static Hhs.Protocols.PresenceRequest;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Remembers the app's presence and its watchers, and passes them to the peer of each turn. A paused tab is not present, and sees nobody.</summary>
 internal sealed class TabPresence

@@ -1,7 +1,8 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Runs the app's calls of several steps in the turns of its tab.</summary>
 internal sealed class TabScope(TabTurns turns, TabObjectHost host) : CallScope

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Begins a stream of states again in each turn. Only the first state takes the store from another tab.</summary>
 /// <param name="turns">The turns.</param>

@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
+using Hhs.Loop;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>One turn of this tab: the open store, and the peer that runs on it. Each turn has a new peer, because other tabs have changed the store.</summary>
 /// <param name="store">The store.</param>

@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
+using Hhs.Loop;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Drives <see cref="TurnMachine"/>: it passes the browser's events in, opens and closes each turn, and runs the app's calls in the turns.</summary>
 /// <remarks>Its state belongs to an event loop of its own, which outlives the peer of each turn. The public members are thread-safe.</remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Peer.App;
+using Hhs.Loop;
+
+namespace Hhs.Peer;
 
 /// <summary>Decides when this tab takes the store that all tabs share, and when it gives the store up. The time in between is a turn.</summary>
 /// <remarks>

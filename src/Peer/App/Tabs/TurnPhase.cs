@@ -1,4 +1,4 @@
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>The phases of <see cref="TurnMachine"/>, in their usual order.</summary>
 internal enum TurnPhase

@@ -1,11 +1,10 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Groups;
-using Hhs.Peer.Login;
-using Hhs.Peer.Objects;
+using Hhs.Login;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>The version up to which a stream has shown all changes.</summary>
 /// <param name="Heads">The version.</param>

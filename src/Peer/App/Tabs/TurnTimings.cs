@@ -1,4 +1,4 @@
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>The times by which tabs take turns.</summary>
 internal sealed record TurnTimings

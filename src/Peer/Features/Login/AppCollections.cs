@@ -1,11 +1,12 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Peer.Login;
-using Hhs.Protocols.Invitation;
+using Hhs.Login;
+using Hhs.Loop;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Opens the server's collections for an <see cref="HhsPeer"/>. It keeps nothing for a name that is open or closed.</summary>
 /// <remarks>It never creates an object. Otherwise a name that is closed during its opening would become a local collection, which never syncs.</remarks>

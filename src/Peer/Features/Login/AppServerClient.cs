@@ -1,9 +1,10 @@
 using System.Net;
 using Hhs.Actors.Mesh;
-using Hhs.Peer.Login;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Peer.Sessions;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>The client for the <c>MapHhs</c> endpoint of an app's server. It asks who is logged in, and dials. Source: docs/protocol/login.md.</summary>
 internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task<string?>>? token) : IDisposable

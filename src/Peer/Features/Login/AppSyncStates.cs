@@ -3,9 +3,10 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Peer.Login;
+using Hhs.Login;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Reports an app's sync states and rejected writes. It leaves out the items while another user than the store's owner is logged in.</summary>
 internal sealed class AppSyncStates(HhsPeer app)

@@ -1,8 +1,8 @@
 using System.Buffers.Text;
 using System.Text;
-using Hhs.Peer.Sessions;
+using Hhs.Loop;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>The channel of a Blazor app. It logs in with the token, or else with the page's cookie. Source: docs/protocol/login.md#connecting.</summary>
 /// <remarks>A browser sets no headers on a WebSocket, and hides why one has failed. So the socket gets the token and the pass as subprotocols.</remarks>

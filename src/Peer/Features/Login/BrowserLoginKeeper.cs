@@ -1,4 +1,7 @@
-namespace Hhs.Peer.App;
+using Hhs.Login;
+using Hhs.Loop;
+
+namespace Hhs.Peer;
 
 /// <summary>Keeps a Blazor app's login current: it notices a new login, and renews a sliding cookie. It runs on the event loop.</summary>
 /// <remarks>A user can log in again in another tab, which tells this one nothing. Source: docs/protocol/login.md#connecting.</remarks>

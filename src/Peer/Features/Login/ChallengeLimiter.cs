@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Holds back a page's requests while the server redirects them to a login. Source: docs/protocol/login.md#connecting.</summary>
 /// <remarks>

@@ -1,8 +1,8 @@
 using System.Net.WebSockets;
 using System.Runtime.Versioning;
-using Hhs.Peer.Sessions;
+using Hhs.Loop;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>The channel of a desktop or phone app. It sends the token as a header, and no cookies.</summary>
 [UnsupportedOSPlatform("browser")]

@@ -1,10 +1,10 @@
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Peer.Login;
+using Hhs.Login;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Reads the items of all maps of a kept family. A repeated run reads only the maps that have changed.</summary>
 /// <remarks>It holds no subscription for each map. It compares the maps' versions, so it needs no special case for a map that is closed or replaced.</remarks>

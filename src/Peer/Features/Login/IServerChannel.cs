@@ -1,6 +1,6 @@
-using Hhs.Peer.Sessions;
+using Hhs.Loop;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Carries an app's requests and sockets to its <c>MapHhs</c> endpoint. A browser has other means for that than a device.</summary>
 internal interface IServerChannel : IDisposable

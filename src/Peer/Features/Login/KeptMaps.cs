@@ -3,8 +3,9 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Peer.App;
-using Hhs.Peer.Login;
+using Hhs.Login;
+using Hhs.Loop;
+using Hhs.Replicas;
 
 namespace Hhs.Peer;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json;
-using Hhs.Protocols.Login;
+using Hhs.Login;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>The outcomes of asking the server who is logged in. A page tells the same ones apart, in <c>login.js</c>.</summary>
 internal enum LoginOutcome

@@ -1,9 +1,10 @@
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer;
 
 /// <summary>Refuses an app's reads and writes while the server's last answer says that the store's user is not logged in.</summary>
 /// <remarks>

@@ -5,9 +5,9 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Loop;
 using Hhs.Model.Types.Record;
-using Hhs.Peer.App;
-using Hhs.Peer.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Peer;
 

@@ -1,6 +1,6 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Node;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
+using Hhs.Replicas;
 
 namespace Hhs.Peer;
 

@@ -1,7 +1,4 @@
-using Hhs.Protocols.Channel;
-using Hhs.Protocols.Mux;
-
-namespace Hhs.Protocols.Session;
+namespace Hhs.Protocols;
 
 /// <summary>Throttles the attachment data that one session sends, so that messages of other objects do not wait behind it in a long queue.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Session;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// The state of a visit: a temporary request from this node to one peer to sync one attachment. The code that starts a visit must also end it.

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
-using Hhs.Protocols.Wire;
 
-namespace Hhs.Protocols.Sync;
+namespace Hhs.Protocols;
 
 /// <summary>One side of a group's conversation with one peer. It begins again whenever either side may have lost a message.</summary>
 /// <remarks>

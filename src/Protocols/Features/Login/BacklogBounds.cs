@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Login;
+namespace Hhs.Protocols;
 
 /// <summary>A device's description of its unsaved entries from a held one on. The server cannot verify it, and a false one harms only that device.</summary>
 /// <param name="LastInOrder">The last entry whose earlier writes to other collections are judged.</param>

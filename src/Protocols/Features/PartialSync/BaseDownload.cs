@@ -1,10 +1,7 @@
 using System.Diagnostics;
 using System.Numerics;
-using Hhs.Model.Parts;
-using Hhs.Model.States;
-using Hhs.Protocols.Sync;
 
-namespace Hhs.Protocols.Parts;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// Downloads the base of a partial copy: the trusted snapshot that the copy starts from. Replaces the base with a newer snapshot when needed.

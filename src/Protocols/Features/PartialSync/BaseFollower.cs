@@ -1,7 +1,4 @@
-using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
-
-namespace Hhs.Protocols.Parts;
+namespace Hhs.Protocols;
 
 /// <summary>Keeps a partial copy up to date. The copy starts from a snapshot (its base), and this class applies the later entries.</summary>
 /// <remarks>

@@ -1,7 +1,4 @@
-using Hhs.Model.Parts;
-using Hhs.Model.States;
-
-namespace Hhs.Protocols.Parts;
+namespace Hhs.Protocols;
 
 /// <summary>The local partial copy of an object, as <see cref="PartSync"/> reads it.</summary>
 /// <remarks>All members are synchronous and read from memory. They show only data that is durably stored.</remarks>

@@ -1,6 +1,4 @@
-using Hhs.Protocols.Wire;
-
-namespace Hhs.Protocols.Parts;
+namespace Hhs.Protocols;
 
 /// <summary>Outbox of a partial copy. It sends locally written entries to peers with a full copy, until a trusted snapshot includes those entries.</summary>
 /// <remarks>

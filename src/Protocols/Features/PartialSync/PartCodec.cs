@@ -3,10 +3,8 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Unicode;
-using Hhs.Model.Packing;
-using Hhs.Model.States;
 
-namespace Hhs.Protocols.Parts;
+namespace Hhs.Protocols;
 
 /// <summary>The binary format of a <see cref="PartMessage"/>.</summary>
 /// <remarks>

@@ -1,7 +1,6 @@
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
 
-namespace Hhs.Protocols.Parts;
+namespace Hhs.Protocols;
 
 /// <summary>The state that the components of one <see cref="PartSync"/> share: the current input's time, the peers, and the collected effects.</summary>
 internal sealed class PartContext(IPartReplica replica, IRandomSource random, SyncSettings settings) : MachineContext(random, settings)

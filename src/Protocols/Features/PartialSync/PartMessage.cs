@@ -1,8 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.States;
-using Hhs.Protocols.Wire;
 
-namespace Hhs.Protocols.Parts;
+namespace Hhs.Protocols;
 
 /// <summary>A partial sync message between a node with a partial copy of an object and a node with a full copy.</summary>
 /// <remarks>These messages are sent only to peers whose hello message announces support for them. Source: docs/protocol/part-messages.md.</remarks>

@@ -1,7 +1,4 @@
-using Hhs.Model.States;
-using Hhs.Protocols.Sync;
-
-namespace Hhs.Protocols.Parts;
+namespace Hhs.Protocols;
 
 /// <summary>The state that a partial copy tracks for one peer that supports partial sync.</summary>
 internal sealed class PartPeer(PeerId id, KeyId? keyId)

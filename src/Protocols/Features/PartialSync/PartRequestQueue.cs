@@ -1,6 +1,4 @@
-using Hhs.Protocols.Sync;
-
-namespace Hhs.Protocols.Parts;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// Queue for the requests of peers with a partial copy. It passes one request per peer to the object at a time, and pauses under back-pressure.

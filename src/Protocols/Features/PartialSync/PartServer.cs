@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.States;
 
-namespace Hhs.Protocols.Parts;
+namespace Hhs.Protocols;
 
 /// <summary>Server side of partial sync. It builds and signs snapshots of an object, and answers range requests with proofs.</summary>
 /// <remarks>

@@ -1,9 +1,7 @@
 using System.Diagnostics;
-using Hhs.Model.States;
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
 
-namespace Hhs.Protocols.Parts;
+namespace Hhs.Protocols;
 
 /// <summary>State machine that syncs a partial copy of an object with peers that have a full copy.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Parts;
+namespace Hhs.Protocols;
 
 /// <summary>The pending partial sync requests of one peer.</summary>
 internal sealed class PendingPartRequests

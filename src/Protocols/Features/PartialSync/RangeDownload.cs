@@ -1,7 +1,4 @@
-using Hhs.Model.Parts;
-using Hhs.Model.States;
-
-namespace Hhs.Protocols.Parts;
+namespace Hhs.Protocols;
 
 /// <summary>The download of one range of a snapshot. It collects verified items from peers until the range is complete.</summary>
 internal sealed class RangeDownload

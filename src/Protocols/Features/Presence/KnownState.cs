@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Sealed;
-
-namespace Hhs.Protocols.Presence;
+namespace Hhs.Protocols;
 
 /// <summary>The latest known presence state of one session in an object.</summary>
 internal sealed class KnownState

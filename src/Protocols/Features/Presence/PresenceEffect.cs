@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Presence;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// An action that a <see cref="PresenceMachine"/> asks its caller to perform.

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Protocols.Presence;
+namespace Hhs.Protocols;
 
 /// <summary>A presence frame, which carries the states of some sessions of one object.</summary>
 /// <remarks>

@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Sealed;
-
-namespace Hhs.Protocols.Presence;
+namespace Hhs.Protocols;
 
 /// <summary>Limits and intervals of the presence protocol. Source: docs/protocol/presence.md.</summary>
 internal static class PresenceLimits

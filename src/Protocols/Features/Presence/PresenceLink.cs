@@ -1,6 +1,4 @@
-using Hhs.Protocols.Bounds;
-
-namespace Hhs.Protocols.Presence;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// The presence data of one connection. It tracks the connection's rate limits, the states received over it, and the objects with unsent changes.

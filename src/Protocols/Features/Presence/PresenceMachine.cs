@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Protocols.Presence;
+namespace Hhs.Protocols;
 
 /// <summary>State machine for the presence of a whole node. It tracks the sessions in each object, and decides which states to forward and when.</summary>
 /// <remarks>

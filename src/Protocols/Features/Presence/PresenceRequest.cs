@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Sealed;
-
-namespace Hhs.Protocols.Presence;
+namespace Hhs.Protocols;
 
 /// <summary>A request from a local web page or object handle to the node's <see cref="PresenceMachine"/>.</summary>
 internal closed record PresenceRequest

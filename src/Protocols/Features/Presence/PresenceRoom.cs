@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Sealed;
-
-namespace Hhs.Protocols.Presence;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// The presence data of one object: the state of each session, the connections that sync the object, and the local publishers and subscribers.

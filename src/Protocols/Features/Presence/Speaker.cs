@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Presence;
+namespace Hhs.Protocols;
 
 /// <summary>A local publisher of presence in one object: a web page or an object handle.</summary>
 internal sealed class Speaker(PresenceRoom room, PresenceSession name)

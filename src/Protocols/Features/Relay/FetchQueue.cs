@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Protocols.Relay;
+namespace Hhs.Protocols;
 
 /// <summary>Queue of the objects that a relay must fetch. It serves key ids round-robin, so that a key with many objects does not delay others.</summary>
 /// <param name="max">The maximum number of concurrent fetches.</param>

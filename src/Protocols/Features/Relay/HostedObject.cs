@@ -27,7 +27,7 @@ public sealed record HostedObject(ContentHash Id, KeyId Owner, DateTimeOffset La
     /// <summary>The number of bytes by which an attachment will still grow, not counting its last piece, which may be short.</summary>
     internal long RemainingBytes => Math.Max(0, ((Pieces.GetValueOrDefault() - 1L) * PieceBytes) - Bytes);
 
-    private const int PieceBytes = Model.Types.Attachments.PieceCodec.EncryptedBytes;
+    private const int PieceBytes = PieceCodec.EncryptedBytes;
 }
 
 /// <summary>The size limit that made a relay stop syncing a growing object.</summary>

@@ -1,4 +1,6 @@
-namespace Hhs.Protocols.Relay;
+using Hhs.Protocols.Relay;
+
+namespace Hhs.Protocols;
 
 /// <summary>The topics that a relay has stopped syncing. A node's open topics have this role too.</summary>
 internal interface IStoppedTopics

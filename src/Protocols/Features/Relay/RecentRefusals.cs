@@ -1,4 +1,6 @@
-namespace Hhs.Protocols.Relay;
+using Hhs.Protocols.Relay;
+
+namespace Hhs.Protocols;
 
 /// <summary>A key id whose request the relay has refused because of a quota. Refusals are not kept across restarts.</summary>
 /// <param name="Key">The refused key id.</param>

@@ -1,4 +1,6 @@
-namespace Hhs.Protocols.Relay;
+using Hhs.Protocols.Relay;
+
+namespace Hhs.Protocols;
 
 /// <summary>Registry of the objects that a relay hosts. It applies the allow list, the quotas and the retention period.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Protocols.Relay;
+using Hhs.Protocols.Relay;
+
+namespace Hhs.Protocols;
 
 /// <summary>A relay's decision about a request to host an object.</summary>
 /// <param name="Dropped">The expired objects that were dropped to free capacity, oldest first.</param>

@@ -2,8 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
-using Hhs.Model.Types.Attachments;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Attachments;
 

@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Model.Types.Attachments;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Index of the objects in a store that are attachments. For each, the store's setting <c>quiet/ID</c> holds the number of pieces.</summary>
 /// <remarks>

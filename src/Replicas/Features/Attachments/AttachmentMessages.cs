@@ -1,6 +1,6 @@
-using Hhs.Model.Types.Attachments;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Queries to the object that stores an attachment's pieces.</summary>
 internal static class AttachmentMessages

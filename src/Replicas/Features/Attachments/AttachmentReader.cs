@@ -1,8 +1,8 @@
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Attachments;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Reader of attachments, one piece at a time. It only reads the local store, and leaves downloads to <see cref="IAttachmentManager"/>.</summary>
 internal sealed class AttachmentReader(IAttachmentHost host)

@@ -1,8 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Types.Attachments;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Detects references to attachments in an object's new entries.

@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Attachments;
-
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Returns the decrypted bytes of one piece of a file.</summary>
 internal delegate Task<ReadOnlyMemory<byte>> ReadPiece(int piece, CancellationToken cancel);

@@ -1,9 +1,7 @@
-using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Attachments;
-using Hhs.Protocols.Session;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Base class for attachment transfers, shared by the actor host and the event-loop host.

@@ -1,10 +1,9 @@
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Attachments;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Writer that encrypts and stores a new attachment, a few pieces at a time.</summary>
 /// <remarks>The first entry lists the hashes of all pieces, so the content is read twice: once to hash it, and once to store it.</remarks>

@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Settings by which a group hands work to the owners of its files: the attachment manager, or the relay.</summary>
 /// <remarks>The worker removes a setting when it is done. So the work survives a crash, and any node of a cluster can do it.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Services of a node or peer that are needed to add and read attachments.</summary>
 internal interface IAttachmentHost

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Attachments;
+using Hhs.Actors.Attachments;
+
+namespace Hhs.Replicas;
 
 /// <summary>
 /// The part of the attachment manager that is needed to read and add attachments. The manager decides which files are downloaded, uploaded and deleted.

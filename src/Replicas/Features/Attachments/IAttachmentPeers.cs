@@ -1,6 +1,6 @@
-using Hhs.Protocols.Session;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Transfers of attachments to and from connected peers. The caller chooses the time and the peer.</summary>
 /// <remarks>

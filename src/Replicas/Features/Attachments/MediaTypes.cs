@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Media types of attachments: guessing a type from a file name, and restricting it to types that cannot run a script.</summary>
 internal static class MediaTypes

@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>The settings that remember the attachments of refused or wiped writes, whose entries are no longer in any log.</summary>
 internal static class RefusedReferences

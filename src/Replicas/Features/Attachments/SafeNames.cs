@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Sanitizer for untrusted file names, which makes them safe on every operating system.</summary>
 internal static class SafeNames

@@ -1,7 +1,7 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Commands that add amounts to the counters in a map's items. Source: docs/data/counters.md.</summary>
 internal static class AdditionMessages

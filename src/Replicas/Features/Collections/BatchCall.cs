@@ -1,7 +1,8 @@
 using System.Runtime.ExceptionServices;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The writes of one call with many items. It records the result of each, so that a failure can say which items were written.</summary>
 /// <remarks>Items are known by their positions in the call. The writes may report their results on any thread.</remarks>

@@ -2,7 +2,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Wraps the computation of a map's or list's changes, so that an app's server can name the user behind each changed item.</summary>
 /// <remarks>The object adds the signing keys. The subscriber looks up their users with <see cref="Unwrap"/>, because that reads the store.</remarks>

@@ -1,12 +1,10 @@
 using System.Runtime.CompilerServices;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Groups;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Connects a typed map, list or log to the replicated object that stores it.

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Reads only the spelling of an enum's value that it would write. System.Text.Json also reads "admin", " Admin" and "1" as Admin.</summary>
 internal sealed class ExactEnumConverter(JsonSerializerOptions lenient) : JsonConverterFactory

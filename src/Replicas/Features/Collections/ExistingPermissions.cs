@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Checks that an object that already has a name is protected as the call that opens the name asks.</summary>
 /// <remarks>Permissions are fixed at creation. An app that adds them to its code later must not go on with an object that anybody can write.</remarks>

@@ -1,7 +1,7 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Messages for editing an item in a form, such as a dialog.

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The versions and forms of the items of a group.</summary>
 /// <remarks>

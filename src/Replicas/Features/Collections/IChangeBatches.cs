@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Collections;
+using Hhs.Actors.Collections;
+
+namespace Hhs.Replicas;
 
 /// <summary>The change batches of one of the library's own collections.</summary>
 internal interface IChangeBatches<TChange>

@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Ruled;
-
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The JSON texts of a map's cached items, from which <see cref="MapIndexes"/> builds its indexes.</summary>
 internal interface IItemTexts

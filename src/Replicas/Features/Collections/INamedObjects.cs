@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Finds the objects that store collections, by local name or by invitation.</summary>
 internal interface INamedObjects

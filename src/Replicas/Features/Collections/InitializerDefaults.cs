@@ -2,7 +2,7 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Makes deserialization keep the declared initial value of an <c>init</c> or <c>required</c> property that the stored item lacks.</summary>
 /// <remarks>

@@ -1,7 +1,6 @@
-using Hhs.Actors.Node;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Groups items into batches that each fit into one operation. An item that is too large for one operation is split over several.</summary>
 /// <remarks>

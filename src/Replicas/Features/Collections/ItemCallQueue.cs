@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Collections;
+using Hhs.Actors.Collections;
+
+namespace Hhs.Replicas;
 
 /// <summary>Runs the changes of each item in call order, even if the caller does not await one call before the next.</summary>
 internal sealed class ItemCallQueue

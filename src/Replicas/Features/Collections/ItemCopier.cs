@@ -5,7 +5,7 @@ using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Copies the items of a map, list or log into another one, and skips the items that an earlier attempt has copied.</summary>
 /// <remarks>

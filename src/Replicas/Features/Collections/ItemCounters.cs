@@ -1,8 +1,8 @@
 using System.Text.Json.Serialization.Metadata;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Handles the properties of an item type that have a <see cref="CounterAttribute"/>.

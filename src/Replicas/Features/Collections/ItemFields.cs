@@ -1,7 +1,7 @@
 using Hhs.Actors.Attachments;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Reads and writes one map item in the record that stores the map.

@@ -1,7 +1,6 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Spaces;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Saves an item that a user has edited in a form. Only the changes since the form was opened are written.</summary>
 /// <remarks>

@@ -2,9 +2,8 @@ using System.Buffers;
 using System.Globalization;
 using System.Text.Json;
 using Hhs.Actors.Node;
-using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Converts between an app's JSON and literals (the library's restricted JSON values), so that the JSON reads back unchanged.</summary>
 /// <remarks>

@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The System.Text.Json options for items. Source-generated metadata and reflection produce the same JSON.</summary>
 internal static class ItemOptions

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Applies changed properties to the JSON text with which an item was added. All texts have the form that <see cref="JsonText"/> writes.</summary>
 /// <remarks>A page runs this in an interpreter for most items of a map, so unchanged members are copied in runs, and loops avoid calls.</remarks>

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Reads map items as JSON text by copying their parts from the stored payloads, without parsing them.</summary>
 /// <remarks>

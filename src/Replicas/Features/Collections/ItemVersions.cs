@@ -2,7 +2,7 @@ using System.Buffers.Text;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Computes and parses item versions. A version is the hashes of the latest writes to an item, in Base64url, joined by dots.</summary>
 /// <remarks>A write to another item does not change the version. Replicas with the same writes have the same version text.</remarks>

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Warns a developer about an item class, once for each host. No warning has a key or a value, because logs outlive erased data.</summary>
 internal static class ItemWarnings

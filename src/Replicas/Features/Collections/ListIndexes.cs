@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Collections;
+using Hhs.Actors.Collections;
+
+namespace Hhs.Replicas;
 
 /// <summary>Adapts the indexes of a list's changes for a reader that applies the changes one by one, and cannot see where a batch ends.</summary>
 /// <remarks>

@@ -3,7 +3,7 @@ using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Commands, queries and change reports for a list. A list is stored as a map of items, plus a sequence of their keys in the field <c>order</c>.

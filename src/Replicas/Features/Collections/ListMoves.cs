@@ -2,7 +2,7 @@ using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Finds the keys that an entry inserts into, moves within or deletes from the order of a list.</summary>
 /// <remarks>It reads payloads instead of comparing two orders, so its cost does not depend on the length of the list.</remarks>

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Runs a query again after each change that may affect it, and yields the result if it differs from the previous one.</summary>
 /// <remarks>Results do not pile up for a slow reader, because the query runs only when the reader asks for the next result.</remarks>

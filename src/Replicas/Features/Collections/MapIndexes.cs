@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The indexes of one map. The first query that needs an index builds it.</summary>
 /// <remarks>An index is dropped when it is the least recently used of too many, when too many items have changed, or with its map's cache.</remarks>

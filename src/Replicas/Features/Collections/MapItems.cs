@@ -1,9 +1,8 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// A cache of the items of a map at one version. Each item is read from the record on first use, and is cached as JSON text until it changes.

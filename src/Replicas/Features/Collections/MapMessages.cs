@@ -1,7 +1,7 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// The messages for a map, which is stored in a record object: commands, queries, and deltas (descriptions of the changes between two versions).

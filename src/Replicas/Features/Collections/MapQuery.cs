@@ -1,6 +1,7 @@
 using System.Linq.Expressions;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Collections;
 

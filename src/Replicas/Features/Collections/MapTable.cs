@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>A table within a map: the items whose keys begin with the table's name and a colon, such as <c>Visit:17</c>.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Tracks which replicated object a local name currently refers to. All collections that were opened by that name share this binding.

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The binding of each local name that has been opened.</summary>
 internal class NameBindings

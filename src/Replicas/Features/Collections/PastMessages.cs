@@ -1,8 +1,7 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Set;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Queries for the values that a map or set once had. An import uses them to recognize the outdated cells of a file.</summary>
 internal static class PastMessages

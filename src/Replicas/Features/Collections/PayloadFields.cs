@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Finds record fields in the JSON payload of a write operation, without parsing the other fields.</summary>
 /// <remarks>

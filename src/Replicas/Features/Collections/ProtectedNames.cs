@@ -1,10 +1,8 @@
-using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Opens one name whose object must have permissions. A new object gets them, and an existing or joined object is refused without them.</summary>
 /// <param name="getDevice">Returns the device, once its store is open.</param>

@@ -2,9 +2,9 @@ using System.Collections;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
-using static Hhs.Actors.Collections.QueryExpressions;
+using static Hhs.Replicas.QueryExpressions;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// The conditions of a query, split into two groups. The map evaluates one group with an index.

@@ -1,7 +1,7 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Messages that run indexed queries on a map. Callers must first validate the query with <see cref="ItemQuery.WhyNot"/>.</summary>
 internal static class QueryMessages

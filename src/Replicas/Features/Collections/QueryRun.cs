@@ -1,7 +1,8 @@
 using System.Runtime.CompilerServices;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>A prepared query, whose captured variables have been read. It can run repeatedly, but not concurrently.</summary>
 internal abstract class QueryRun<T> where T : notnull

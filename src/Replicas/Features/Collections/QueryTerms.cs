@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Linq.Expressions;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The parts of a query, in the order in which they apply.</summary>
 internal sealed record QueryTerms<T>(ImmutableArray<Expression<Func<T, bool>>> Where, ImmutableArray<QueryOrder> OrderBy, int Skip, int Take) where T : notnull

@@ -6,7 +6,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Describes an item's classes by reflection, and refuses one that the trimmer has cut down.</summary>
 /// <remarks>The trimmer removes each getter that no code calls. System.Text.Json would then leave out that property without an error.</remarks>

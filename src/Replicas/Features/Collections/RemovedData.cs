@@ -1,6 +1,6 @@
 using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The errors of a stream whose data has left the device. A live list must then remove the rows that it still has.</summary>
 internal static class RemovedData

@@ -1,10 +1,11 @@
 using System.Runtime.CompilerServices;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Implements <see cref="IReplicatedList{T}"/> on a record. <see cref="ListMessages"/> describes how the order is stored.</summary>
 internal class ReplicatedList<T> : IReplicatedList<T>, IChangeBatches<ListChange<T>> where T : notnull

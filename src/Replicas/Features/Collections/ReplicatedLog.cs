@@ -1,9 +1,10 @@
 using System.Runtime.CompilerServices;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Log;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Implements <see cref="IReplicatedLog{T}"/> on a log object. Each item is stored as one literal.</summary>
 internal class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false)

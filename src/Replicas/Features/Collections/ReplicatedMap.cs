@@ -1,11 +1,12 @@
 using System.Linq.Expressions;
 using System.Runtime.CompilerServices;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Implements <see cref="IReplicatedMap{T}"/>: it turns an app's typed calls into commands and queries for a record.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The names of a server's tables, which it puts into each map of rows. So a device can tell a table without rows from an unknown one.</summary>
 /// <remarks>Other maps have no such list, and neither have those of earlier servers. Source: docs/server/rows.md#tables-within-a-map.</remarks>

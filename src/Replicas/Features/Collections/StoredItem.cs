@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>An item of a map in its stored, untyped form. <see cref="ItemFields"/> reads it from the fields of a record, and writes it to them.</summary>
 /// <param name="key">The item's key.</param>

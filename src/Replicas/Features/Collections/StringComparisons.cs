@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Linq.Expressions;
 using System.Reflection;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Keeps the string comparisons in a query's conditions consistent with its sort order, which is ordinal.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The command with which a server writes an <see cref="ItemTransaction"/>.</summary>
 internal static class TransactionMessages

@@ -1,7 +1,6 @@
 using System.Text.Json;
-using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>One change within a transaction. The entry has only the result, but the app's tables may need the way there.</summary>
 /// <param name="Key">The item's key.</param>

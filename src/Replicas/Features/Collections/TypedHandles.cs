@@ -1,4 +1,4 @@
-using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
@@ -6,13 +6,12 @@ using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Creates the typed handles of the built-in types, from an untyped handle or from an object's name.</summary>
 internal static class TypedHandles

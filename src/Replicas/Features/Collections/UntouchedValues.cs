@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization.Metadata;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Puts the stored form of each value that an app has not changed back into the item that the app writes.</summary>
 /// <remarks>

@@ -1,8 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Hhs.Actors.Spaces;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Builds the patterns that tell <see cref="EqualValues"/> which parts of a JSON value to compare by meaning instead of by text (1.5 equals

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Describes how a device's access to a private object ended.</summary>
 /// <param name="Cause">The cause.</param>

@@ -1,8 +1,6 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Tracks a device's access to a private object as the log grows. After a removal, it also finds the last version in which the device was a member.

@@ -1,9 +1,8 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Converts a device's card (a certificate that the device belongs to a user) to and from text.

@@ -1,7 +1,4 @@
-using Hhs.Actors.Journal;
-using Hhs.Model.Types.Sealed;
-
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>Opens a member's contents from their stored snapshot, and creates the next one. Source: docs/internals/snapshots.md.</summary>
 /// <param name="store">The store of snapshots, or null if there is none.</param>

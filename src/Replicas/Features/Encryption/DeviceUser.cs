@@ -1,8 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Settings;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Stores which user this device belongs to. It holds the device's card (a certificate signed with the user's recovery phrase), and the

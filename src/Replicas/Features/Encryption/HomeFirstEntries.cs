@@ -1,7 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>The first log entries of a user's home object: the private object that lists the user's devices and private objects.</summary>
 /// <remarks>

@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
 using System.Globalization;
-using Hhs.Actors.Settings;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>Creates the secret of an access invitation, and reads the expiry time from it.</summary>
 /// <remarks>

@@ -2,10 +2,8 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Settings;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>The keys with which a device reads and writes private objects. The first is the node's own key.</summary>
 /// <remarks>

@@ -1,8 +1,6 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>A member's view of a private object: it decrypts the contents, and builds the entries that the member writes.</summary>
 /// <remarks>The log is decrypted at the first query or edit. Changes of members, the status and the upkeep usually need only the keys.</remarks>

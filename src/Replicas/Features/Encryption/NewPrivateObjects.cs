@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>Finds the private objects that have appeared in a store. Each object's create entry is read only once. Calls must not overlap.</summary>
 /// <param name="journal">The store.</param>

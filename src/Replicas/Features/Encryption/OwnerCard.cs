@@ -1,8 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>The public keys with which a user is named as an owner of a new private object.</summary>
 /// <remarks>A device's card is not enough, because an owner's personal key gets the object's keys too.</remarks>
@@ -26,7 +25,7 @@ internal sealed record OwnerCard(Card Card, Literal.Map Owner)
         if (Base64Url.DecodeFromChars(plain.AsSpan(Prefix.Length), bytes, out _, out int length) != OperationStatus.Done) return null;
         if (!LiteralReader.TryRead(bytes.AsSpan(0, length), out var literal, out _) || literal is not Literal.Map both) return null;
         if (Card.Read(both["card"]) is not { } card || both["owner"] is not Literal.Map owner) return null;
-        return Model.Types.Sealed.Owner.Read(owner)?.Person.Equals(card.Person) == true ? new(card, owner) : null;
+        return Hhs.Model.Owner.Read(owner)?.Person.Equals(card.Person) == true ? new(card, owner) : null;
     }
 
     /// <summary>Returns the text that a user sends to the creator of an object.</summary>

@@ -1,8 +1,6 @@
 using System.Text;
-using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>The virtual device that is derived from a recovery phrase. It gets keys like a real device, so the phrase alone can decrypt an object.</summary>
 /// <remarks>An owner needs none, because an owner's personal key gets the keys. Source: docs/protocol/private.md#member-keys.</remarks>

@@ -1,10 +1,8 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>Finds and checks the private (end-to-end encrypted) objects in a store.</summary>
 internal static class PrivateObjects

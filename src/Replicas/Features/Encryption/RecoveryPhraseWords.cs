@@ -1,9 +1,8 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Actors.Settings;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>Encodes a recovery phrase: 32 secret bytes and a checksum as 24 words, from the same word list as invitations.</summary>
 internal static class RecoveryPhraseWords

@@ -1,11 +1,8 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Text;
-using Hhs.Actors.Settings;
-using Hhs.Model.Packing;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>Compresses and encrypts a snapshot, so that it opens only for the same object, build and member keys.</summary>
 /// <remarks>Shape: the salt, and then a box with the plaintext's length and its Deflate stream. Source: docs/internals/snapshots.md.</remarks>

@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>A cached list of a store's private objects, for callers that poll. Each object's create entry is read only once.</summary>
 /// <param name="journal">The store.</param>

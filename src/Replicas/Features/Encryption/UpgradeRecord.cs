@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>Records how far this device has followed a space with rules into its group. It outlasts the space, which must not be joined again.</summary>
 /// <param name="Space">The space. A record without a group says that the space has an owner's notice.</param>

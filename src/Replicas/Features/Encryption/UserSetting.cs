@@ -1,8 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Settings;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>The location of the user's recovery phrase, as far as the store knows it.</summary>
 internal enum PhraseLocation

@@ -1,8 +1,8 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Protocols;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Runs the <see cref="IGroupMachine"/> of one object: it passes on the driver's inputs, and turns the machine's calls into effects.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>One log of a <see cref="GroupStore"/>: a chain of entries in the journal. The first names the log, and each other one has a record.</summary>
 internal sealed class GroupLog

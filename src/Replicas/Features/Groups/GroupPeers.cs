@@ -1,7 +1,6 @@
 using Hhs.Protocols;
-using Hhs.Protocols.Sync;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The peers on a group's topic. It holds a <see cref="GroupLink"/> for each, and tells the group's machine of them.</summary>
 /// <param name="random">The source of the links' tokens.</param>

@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The logs of one group in the journal. A commit has three steps: <see cref="Take"/>, <see cref="Prepare"/> and <see cref="Finish"/>.</summary>
 /// <remarks>Not thread-safe. After a failed commit, open a new store.</remarks>

@@ -1,7 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Protocols;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The services that an <see cref="IGroupMachine"/> gets from its object. Call them only on the object's thread.</summary>
 /// <remarks>Messages, effects and commits are carried out in order after the machine's current call has returned. So no call interrupts another.</remarks>

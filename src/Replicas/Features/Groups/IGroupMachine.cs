@@ -1,7 +1,8 @@
+using Hhs.Actors.Objects;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The state machine of a group. The group's <see cref="ObjectMachine"/> owns it, and passes requests and messages on to it.</summary>
 /// <remarks>Not thread-safe: only the object's actor or event loop calls it. The project <c>Hhs.Groups</c> implements it.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The local, append-only logs of one group. They are never synced as objects: the group decides which peer gets which record.</summary>
 /// <remarks>Changes can be read at once, and become durable together at the next <see cref="IGroupHost.Commit"/>.</remarks>

@@ -1,6 +1,6 @@
-using Hhs.Actors.Objects;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// An undo step that is in progress: a set of writes that will be undone together.

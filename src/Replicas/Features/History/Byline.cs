@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Options for the metadata in the entries of one write. If a write has these options, its response lists the new entries.</summary>
 /// <param name="Name">The writer's name to record; null for the peer's name.</param>
@@ -6,7 +6,7 @@ namespace Hhs.Actors.Objects;
 internal sealed record Byline(string? Name = null, string? Mark = null)
 {
     /// <summary>
-    /// An optional text at the start of each entry's nonce, by which the writer can find the entry again. See <see cref="Model.Types.Stamp.Prefix"/>.
+    /// An optional text at the start of each entry's nonce, by which the writer can find the entry again. See <see cref="Hhs.Model.Stamp.Prefix"/>.
     /// </summary>
     public string? Prefix { get; init; }
 }

@@ -1,6 +1,7 @@
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Finds a change in an object's history by the hash of one of its entries, or by a prefix of that hash.</summary>
 internal static class ChangeFinder

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Groups an object's writes into changes, the units that the history shows to users. A change has one writer, and a pause ends it.

@@ -1,8 +1,7 @@
 using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Distinguishes the writes that take effect from the writes that were rejected or rolled back.</summary>
 internal static class EffectiveEntries

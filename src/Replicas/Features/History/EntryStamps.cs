@@ -1,12 +1,11 @@
 using System.Runtime.CompilerServices;
+using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Sequence;
-using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>A cache of the writer and time of an object's entries, so that each payload is read only once.</summary>
 /// <remarks>

@@ -1,9 +1,10 @@
 using System.Text;
+using Hhs.Actors.Objects;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Queries for history and authorship. <c>Now</c> is the caller's Unix time in milliseconds. Source: docs/data/history.md.</summary>
 internal static class HistoryMessages

@@ -1,8 +1,8 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Set;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Commands for undo, revert and restore. Each expands to any number of operations, which <see cref="LocalObject"/> plans and writes without interruption.

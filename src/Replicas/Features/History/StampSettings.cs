@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Settings for the stamp (writer name and time) that is recorded with each write of a peer, or of a web page that writes through that

@@ -1,6 +1,7 @@
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Sends the writes of a handle, and records their entries in the caller's undo step if there is one.</summary>
 /// <remarks>Source: docs/data/history.md#undo.</remarks>

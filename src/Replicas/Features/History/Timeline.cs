@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>One page of an object's history: the latest entries at a version, ordered by time and grouped into changes.</summary>
 /// <remarks>

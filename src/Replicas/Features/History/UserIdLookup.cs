@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Objects;
+using Hhs.Actors.Objects;
+
+namespace Hhs.Replicas;
 
 /// <summary>Finds the logged-in users behind the signing keys of one object. Only an app's server knows them.</summary>
 /// <remarks>Each key costs one read of the store. Use an instance for one result or batch, because it never forgets an answer.</remarks>

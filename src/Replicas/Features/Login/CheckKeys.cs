@@ -1,6 +1,4 @@
-using Hhs.Actors.Journal;
-
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The keys of the settings that a server keeps for a checked object. Existing stores contain them, so they must not change.</summary>
 internal static class CheckKeys

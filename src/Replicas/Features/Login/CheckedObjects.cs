@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Records in the store which objects have a check, for the nodes of a cluster that do not run the app.</summary>
 internal static class CheckedObjects

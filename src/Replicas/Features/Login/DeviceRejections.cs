@@ -1,7 +1,4 @@
-using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
-
-namespace Hhs.Actors.Replay;
+namespace Hhs.Replicas;
 
 /// <summary>The reasons and codes of the writes that a device rejects by itself. Source: docs/rows/refusals.md#refused-writes.</summary>
 /// <remarks>The codes follow from the reason, so the rejected writes that an earlier release has stored get them too.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>One question for the app. It must be immutable. Two changes are equal if one verdict holds for both.</summary>
 internal interface IProposedChange

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The parts of a refusal that a program can read, beside its text for the user.</summary>
 /// <remarks>It is stored and sent as <c>CODE/TABLE/COLUMN</c>, in which an unknown part is empty. Source: docs/protocol/checks.md#refusal-codes.</remarks>

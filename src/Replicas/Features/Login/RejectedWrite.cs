@@ -1,5 +1,4 @@
-using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Collections;
 

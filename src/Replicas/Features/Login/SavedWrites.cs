@@ -1,8 +1,8 @@
 using Hhs.Actors.Attachments;
-using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The writes of one user that count in a server's collection or space.</summary>
 /// <param name="Heads">The newest entries of each of the user's keys, newest first.</param>

@@ -1,9 +1,7 @@
 using System.Globalization;
 using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Replay;
+namespace Hhs.Replicas;
 
 /// <summary>Gives a write an id that all its replays share: the beginning of the hash of its first entry. A replay carries the id in its nonce.</summary>
 /// <remarks>

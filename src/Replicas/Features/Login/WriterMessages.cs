@@ -1,9 +1,9 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
-using Hhs.Model.Types.Conditions;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Queries about a writer's key in an app with a login. Each returns a <see cref="bool"/>.</summary>
 internal static class WriterMessages

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>A query for the writes of some keys, as lines with each write's time, hash and payload. It reads the whole log.</summary>
 /// <param name="Keys">The signing keys.</param>

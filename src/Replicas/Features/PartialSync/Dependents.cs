@@ -1,7 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Parts;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Finds the stored objects that need a given object, such as a permissions object, to validate their entries.

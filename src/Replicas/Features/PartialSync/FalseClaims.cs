@@ -1,7 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Model.States;
 
-namespace Hhs.Actors.Parts;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Records the keys that have signed a false snapshot, one that does not match the object's log. The signed snapshot is stored with each key as evidence.

@@ -1,11 +1,10 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Model.Parts;
-using Hhs.Model.States;
-using Hhs.Protocols.Parts;
+using Hhs.Actors.Parts;
+using Hhs.Protocols;
 using Hhs.Protocols.Sync;
 
-namespace Hhs.Actors.Parts;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// A local partial copy of an object: a snapshot of the selected data, the entries since that snapshot, and the object that results from

@@ -1,8 +1,8 @@
 using Hhs.Actors.Objects;
-using Hhs.Protocols.Parts;
+using Hhs.Protocols;
 using Hhs.Protocols.Sync;
 
-namespace Hhs.Actors.Parts;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// The state machine of a partial copy, in a node or a page. It finds the object, fetches a snapshot, follows new entries, and handles requests.

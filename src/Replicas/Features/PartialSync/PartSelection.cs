@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Hhs.Actors.Objects;
-using Hhs.Model.States;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Parts;
 

@@ -1,7 +1,6 @@
 using Hhs.Protocols;
-using Hhs.Protocols.Parts;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Answers the requests of peers that hold partial copies, using this node's full copy of the object.

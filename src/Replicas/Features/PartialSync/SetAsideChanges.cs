@@ -1,7 +1,7 @@
 using System.Globalization;
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Parts;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Stores local changes that the object's log has refused.

@@ -1,6 +1,6 @@
-using Hhs.Model.States;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Queries for the snapshots of an object. Source: docs/protocol/states.md.</summary>
 internal static class StateMessages

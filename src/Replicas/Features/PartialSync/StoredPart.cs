@@ -1,11 +1,8 @@
 using System.Globalization;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Model.Packing;
-using Hhs.Model.Parts;
-using Hhs.Model.States;
+using Hhs.Actors.Parts;
 
-namespace Hhs.Actors.Parts;
+namespace Hhs.Replicas;
 
 /// <summary>The options of a partial copy: which data to fetch, and whose snapshots to trust.</summary>
 /// <param name="Selections">The selections. One copy can hold several ranges of an object.</param>

@@ -1,7 +1,7 @@
 using System.Collections.ObjectModel;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Node;
 

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>A node or peer through which a handle reaches the other objects on its device that have the same permissions.</summary>
 internal interface IPermissionsHost

@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
-using Hhs.Model.Types.Space;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Writes all entries that one grant or revocation needs in a permissions object.</summary>
 /// <remarks>

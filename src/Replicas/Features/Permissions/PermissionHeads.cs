@@ -1,7 +1,7 @@
-using Hhs.Model.Types.Authority;
+using Hhs.Actors.Objects;
 using Hhs.Model.Types.Capabilities;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Keeps the heads of a server's permissions few. Each <see cref="DeferredGrant"/> that a device uploads is a new head.</summary>
 internal static class PermissionHeads

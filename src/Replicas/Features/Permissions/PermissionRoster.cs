@@ -1,6 +1,7 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Types.Capabilities;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Answers questions about the holders and the managers in the contents of a permissions object.</summary>
 /// <remarks>A manager permission is one whose holders may grant and revoke some permission.</remarks>

@@ -1,10 +1,9 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
-using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Grants and revokes permissions, and applies each change to all objects on this device that the permissions object protects.</summary>
 /// <remarks>

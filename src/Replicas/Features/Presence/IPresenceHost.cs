@@ -1,6 +1,6 @@
-using Hhs.Protocols.Presence;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>The node or peer that handles use for presence, which shows who has an object open now. It runs the <see cref="PresenceMachine"/>.</summary>
 internal interface IPresenceHost

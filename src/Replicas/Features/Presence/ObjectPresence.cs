@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
-using Hhs.Protocols.Presence;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Node;
 

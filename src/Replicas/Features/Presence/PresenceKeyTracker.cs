@@ -1,8 +1,8 @@
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Sealed;
-using Hhs.Protocols.Presence;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Reads the keys that encrypt the presence of a private object, and passes new keys to the host when the log changes.</summary>
 internal sealed class PresenceKeyTracker(ObjectHandle handle)

@@ -1,7 +1,6 @@
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The queries that the presence feature (who has an object open now) sends to a private object to get encryption keys.</summary>
 internal static class PresenceMessages

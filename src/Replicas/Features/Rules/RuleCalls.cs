@@ -1,9 +1,8 @@
 using System.Text;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Ruled;
+using Hhs.Actors.Spaces;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>The calls on the rules of a group that apps, pages and commands share.</summary>
 internal static class RuleCalls

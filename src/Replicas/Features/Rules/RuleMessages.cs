@@ -1,8 +1,8 @@
+using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The commands and queries on the rules and the final items of a group. <see cref="SpaceMessages"/> has the others.</summary>
 internal static class RuleMessages

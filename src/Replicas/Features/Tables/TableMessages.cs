@@ -1,12 +1,10 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
-using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Commands and queries for editable SQL tables. Source: docs/data/tables.md.</summary>
 internal static class TableMessages

@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Judges a transaction together with its retries. A final rollback of the first attempt says nothing about those.</summary>
 /// <param name="now">The version of the space.</param>

@@ -1,9 +1,7 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Gives a missing number of a group its first value, in a transaction of its own before the first increment.</summary>
 /// <remarks>

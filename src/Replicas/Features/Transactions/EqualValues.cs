@@ -1,11 +1,8 @@
 using System.Globalization;
-using Hhs.Model.Types.Members;
-using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
+using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Sequence;
-using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Lets a transaction's condition match a value that has several representations, such as the decimals 0 and 0.00, or one instant in two time zones.

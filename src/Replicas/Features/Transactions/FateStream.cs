@@ -1,9 +1,10 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Hhs.Actors.Node;
+using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Turns the explanations of a transaction into the changes of its outcome.</summary>
 /// <remarks>Each seal of the space brings an explanation. They are read at once, so that only real changes wait for a slow reader.</remarks>

@@ -1,7 +1,7 @@
 using System.Text;
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>The stored record of the transactions that the user has dismissed or repeated before their rollback was final.</summary>
 /// <remarks>The setting has two lines of hashes: the watched transactions, and those whose return this device has reported.</remarks>

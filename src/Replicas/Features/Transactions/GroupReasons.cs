@@ -1,8 +1,7 @@
+using Hhs.Actors.Spaces;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Words the refusals and rollbacks of a group, in terms of maps and items.</summary>
 internal static class GroupReasons

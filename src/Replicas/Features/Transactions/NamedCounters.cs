@@ -1,8 +1,9 @@
 using Hhs.Actors.Node;
+using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Members;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Lets a transaction refer by name to counters that do not exist yet.

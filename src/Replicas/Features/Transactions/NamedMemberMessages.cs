@@ -1,9 +1,10 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Commands and queries for space members that an app identifies by name, and that are added on first use.</summary>
 internal static class NamedMemberMessages

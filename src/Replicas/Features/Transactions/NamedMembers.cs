@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Looks up the members of a space by name. If two members have the same name, it finds the member that comes first in the order on which all replicas agree.

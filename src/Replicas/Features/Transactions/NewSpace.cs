@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Builds the create payload of a space that an app opens by its name.</summary>
 internal static class NewSpace

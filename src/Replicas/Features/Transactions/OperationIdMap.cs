@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Space;
-
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Maps the ids of operations to their new ids, after their transactions were signed again.</summary>
 /// <remarks>An element of a list or text is named after the operation that inserted it. Later transactions must refer to the new name.</remarks>

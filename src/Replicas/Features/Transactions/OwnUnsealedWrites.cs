@@ -1,8 +1,7 @@
 using System.Runtime.CompilerServices;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Remembers the items of a group that this device's person has added or claimed by a write that is not final.</summary>
 /// <remarks>

@@ -1,7 +1,8 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Converts an object's refusal to the exception that the caller of a handle gets.</summary>
 internal static class Refusals

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Spaces;
+using Hhs.Actors.Spaces;
+
+namespace Hhs.Replicas;
 
 internal static class RefusedWrites
 {

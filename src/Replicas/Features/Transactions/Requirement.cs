@@ -1,5 +1,4 @@
-using Hhs.Actors.Node;
-using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Spaces;
 

@@ -1,7 +1,7 @@
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Finds the transactions that count although the user has dismissed them. The log tells that on each of her devices.</summary>
 internal static class RevivedDismissals

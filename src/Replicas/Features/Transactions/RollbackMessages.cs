@@ -1,7 +1,7 @@
-using Hhs.Actors.Spaces;
+using Hhs.Actors.Objects;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Queries about the further course of a rolled-back transaction.</summary>
 internal static class RollbackMessages

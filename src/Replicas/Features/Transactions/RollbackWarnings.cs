@@ -1,7 +1,7 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Warns if the user gives up a transaction whose rollback is not final, and once more if that transaction comes back.</summary>
 /// <remarks>Ordering a space is costly. So it looks only when the app uses the space anyway, or while a given-up transaction is not final.</remarks>

@@ -1,7 +1,6 @@
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Detects that the user dismisses or repeats a transaction whose rollback is not final. Not thread-safe.</summary>
 /// <param name="onGivenUp">Gets each such transaction once, with a warning for the app.</param>

@@ -3,7 +3,7 @@ using Hhs.Actors.Objects;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Defines a served space: a space that an app's server hosts for its logged-in users.</summary>
 /// <remarks>

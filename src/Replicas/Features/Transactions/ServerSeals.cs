@@ -1,8 +1,7 @@
 using System.Diagnostics;
-using Hhs.Actors.Objects;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Writes the seals that make the transactions of a <see cref="ServedSpace"/> final. For any other object, the methods do nothing.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Hhs.Model.Settling;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Writes a <see cref="SettledReason"/> as a <see cref="TextTuple"/>. Its JSON converter would add System.Text.Json to a page's download.</summary>
 internal static class SettledReasonText

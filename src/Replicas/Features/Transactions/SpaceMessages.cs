@@ -1,8 +1,8 @@
 using Hhs.Actors.Spaces;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Members;
-using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Objects;
 

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Spaces;
 

@@ -1,9 +1,8 @@
+using Hhs.Actors.Spaces;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Chooses the rolled-back transactions that this device shows for review.</summary>
 /// <remarks>

@@ -5,14 +5,10 @@ using System.Text.Json.Serialization;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types.Counter;
-using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Members;
-using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Set;
-using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Spaces;
 

@@ -1,6 +1,6 @@
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Spaces;
 

@@ -1,10 +1,10 @@
-using Hhs.Actors.Node;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
 using Hhs.Model.Types.Set;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Spaces;
 

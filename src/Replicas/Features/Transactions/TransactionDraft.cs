@@ -1,9 +1,6 @@
-using Hhs.Actors.Private;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Builds a transaction of a group that changes only what its user has changed, wherever it ends up in the order.</summary>
 /// <remarks>

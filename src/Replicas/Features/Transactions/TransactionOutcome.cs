@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Spaces;
 

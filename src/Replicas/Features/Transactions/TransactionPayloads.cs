@@ -1,9 +1,8 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Turns a <see cref="Transaction"/> into the payload for a group, which names maps by name and changes whole items.</summary>
 internal static class TransactionPayloads

@@ -1,6 +1,7 @@
+using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>The effect that a user's transaction would have on a <see cref="ServedSpace"/> if the server accepted it now.</summary>
 /// <remarks>

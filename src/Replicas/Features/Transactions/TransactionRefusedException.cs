@@ -1,6 +1,7 @@
 using System.Runtime.Serialization;
 using Hhs.Actors.Node;
 using Hhs.Model.Settling;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Spaces;
 

@@ -1,8 +1,7 @@
+using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Spaces;
+namespace Hhs.Replicas;
 
 /// <summary>Builds the transaction condition that a map item is unchanged: all its properties still have the values that an edit form loaded.</summary>
 /// <remarks>

@@ -1,7 +1,8 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Queries that a text editor needs. They run at the version that the editor shows.</summary>
 internal static class EditMessages

@@ -1,6 +1,6 @@
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The commands and queries that only a group has. It also answers those of <see cref="MemberMessages"/> and <see cref="LinkMessages"/>.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Hhs.Model.Json.Converters;
 using Hhs.Model.Types.Set;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Objects;
 

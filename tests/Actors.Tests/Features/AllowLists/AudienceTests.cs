@@ -2,14 +2,14 @@ using System.Text;
 using FsCheck;
 using FsCheck.Fluent;
 using Hhs.Actors.Audiences;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Hostile;
 using Hhs.Actors.Tests.Mesh;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Mux;
+using Hhs.Protocols;
+using Hhs.Sqlite;
 
 namespace Hhs.Actors.Tests.Audiences;
 

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Hhs.Actors.Audiences;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;

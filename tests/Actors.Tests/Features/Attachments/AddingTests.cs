@@ -1,8 +1,6 @@
 using System.IO.Compression;
 using Hhs.Actors.Attachments;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Journal;
 using Hhs.Actors.Tests.Objects;
@@ -10,7 +8,7 @@ using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Attachments;
+using Hhs.Replicas;
 using static Hhs.Actors.Tests.Attachments.SampleFiles;
 
 namespace Hhs.Actors.Tests.Attachments;

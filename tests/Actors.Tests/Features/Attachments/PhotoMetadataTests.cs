@@ -1,6 +1,6 @@
 using System.Text;
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Attachments;
 

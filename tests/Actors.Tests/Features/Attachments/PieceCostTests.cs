@@ -1,12 +1,10 @@
-using Hhs.Actors.Objects;
 using Hhs.Actors.Tests.Journal;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Model.Packing;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Attachments;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Attachments;
 

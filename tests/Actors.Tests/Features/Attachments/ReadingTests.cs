@@ -5,7 +5,6 @@ using Hhs.Actors.Tests.Journal;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Attachments;
 using static Hhs.Actors.Tests.Attachments.SampleFiles;
 
 namespace Hhs.Actors.Tests.Attachments;

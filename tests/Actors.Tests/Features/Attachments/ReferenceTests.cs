@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 
@@ -55,7 +56,7 @@ public sealed partial class ReferenceTests
     {
         var value = Literal.Map.Of(("a", new Literal.Array(1, Literal.Map.Of(("b", Photo.ToLiteral())))), ("attachment", "none"));
         Assert.Equal([Photo, Small], Attachment.FindIn(value));
-        Assert.True(Actors.Journal.ReferenceMarkers.MayContainReference(JsonText.Write(Photo.ToLiteral())));
+        Assert.True(Hhs.Replicas.ReferenceMarkers.MayContainReference(JsonText.Write(Photo.ToLiteral())));
         Assert.Empty(Attachment.FindIn(Photo.ToLiteral().ToString()));
     }
 

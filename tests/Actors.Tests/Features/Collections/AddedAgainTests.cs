@@ -3,6 +3,8 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Tests.Counters;
 using Hhs.Actors.Tests.Patches;
 using Hhs.Model.Json;
+using Hhs.Replicas;
+using Device = Hhs.Actors.Tests.Patches.Device;
 
 namespace Hhs.Actors.Tests.Collections;
 

@@ -6,6 +6,7 @@ using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Log;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Collections;
 

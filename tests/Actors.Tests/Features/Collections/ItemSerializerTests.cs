@@ -1,8 +1,8 @@
 using System.Numerics;
 using System.Text.Json.Serialization;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Collections;
 

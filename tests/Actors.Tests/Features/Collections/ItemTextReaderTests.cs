@@ -1,10 +1,12 @@
 using System.Text;
 using Hhs.Actors.Collections;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Collections;
 

@@ -1,5 +1,6 @@
-using Hhs.Actors.Collections;
+using Hhs.Model;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Collections;
 

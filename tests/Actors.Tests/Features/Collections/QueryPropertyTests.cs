@@ -3,6 +3,7 @@ using System.Text.Json;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Collections;
 

@@ -7,6 +7,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Collections;
 

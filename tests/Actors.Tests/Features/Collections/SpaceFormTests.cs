@@ -2,6 +2,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Collections;
 

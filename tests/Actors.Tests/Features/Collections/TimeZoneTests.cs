@@ -1,5 +1,5 @@
-using Hhs.Actors.Collections;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Collections;
 

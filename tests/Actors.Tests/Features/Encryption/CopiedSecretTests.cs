@@ -1,9 +1,12 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Tests.Patches;
+using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
+using Device = Hhs.Actors.Tests.Patches.Device;
 
 namespace Hhs.Actors.Tests.Private;
 

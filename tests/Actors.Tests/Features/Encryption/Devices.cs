@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Private;
 

@@ -1,12 +1,10 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Private;
 

@@ -3,6 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 using static Hhs.Actors.Tests.Private.Devices;
 
 namespace Hhs.Actors.Tests.Private;

@@ -1,14 +1,13 @@
 using System.Text.Json;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Private;
 

@@ -1,10 +1,10 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 using static Hhs.Actors.Tests.Private.Devices;
 
 namespace Hhs.Actors.Tests.Private;

@@ -1,9 +1,8 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Private;
 

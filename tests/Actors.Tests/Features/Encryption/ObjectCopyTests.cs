@@ -1,9 +1,9 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Private;
 

@@ -1,11 +1,9 @@
 using System.Buffers.Binary;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Private;
 
@@ -22,9 +20,9 @@ internal sealed class OfflineDevice : IAsyncDisposable
 
     public KeyId KeyId => _identity.KeyId;
 
-    public Model.Types.Sealed.Card Card => new DeviceUser(Store, _identity).GetOrCreate().Card;
+    public Hhs.Model.Card Card => new DeviceUser(Store, _identity).GetOrCreate().Card;
 
-    public string CardText => Actors.Private.CardText.Write(Card);
+    public string CardText => Hhs.Replicas.CardText.Write(Card);
 
     public KeyId Person => Card.Person.KeyId;
 

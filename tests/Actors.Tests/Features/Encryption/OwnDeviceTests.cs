@@ -1,8 +1,7 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 using static Hhs.Actors.Tests.Private.Devices;
 
 namespace Hhs.Actors.Tests.Private;
@@ -51,7 +50,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         var seed = new byte[SecretKey.SeedBytes];
         link.CopySeedTo(seed);
         var card = new DeviceUser(phone.Journal, phone.Identity).GetOrCreate().Card;
-        await (await phone.OpenAsync(diary, Cancel)).ApplyAsync(new Hhs.Actors.Objects.LinkMessages.ComeIn(seed, card), Cancel);
+        await (await phone.OpenAsync(diary, Cancel)).ApplyAsync(new Hhs.Replicas.LinkMessages.ComeIn(seed, card), Cancel);
         await phone.PrivateIndex.UpdateAsync();   // makes the guest's own home, which the laptop gets, too
         await WriteDownAsync(phone);
         await phone.Devices.AddAsync(words, Cancel);

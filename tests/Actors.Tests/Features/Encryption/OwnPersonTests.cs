@@ -1,9 +1,7 @@
 using System.Text;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Objects;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Private;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Private;
 

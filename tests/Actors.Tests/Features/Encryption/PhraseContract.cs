@@ -1,8 +1,7 @@
 using System.Reflection;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Private;
 

@@ -1,9 +1,9 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
+using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Private;
 

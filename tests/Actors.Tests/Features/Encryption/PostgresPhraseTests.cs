@@ -1,10 +1,10 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Journal;
 using Hhs.Actors.Tests.Journal.Postgres;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 using Npgsql;
 
 namespace Hhs.Actors.Tests.Private;

@@ -6,7 +6,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Set;
-using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Private;
 
@@ -141,7 +141,7 @@ public sealed class PrivateHandlesTests
     public async Task Switching_to_another_recovery_phrase_is_refused_while_the_current_one_is_in_use_and_not_written_down()
     {
         await using var node = await HhsNode.StartAsync(new());
-        string other = string.Join(' ', Actors.Private.RecoveryPhraseWords.Write(SecretKey.Generate(SystemRandom.Instance)));
+        string other = string.Join(' ', RecoveryPhraseWords.Write(SecretKey.Generate(SystemRandom.Instance)));
         await node.Devices.CardAsync(Cancel);
         Assert.Empty(await node.Devices.AddAsync(other, Cancel));   // nothing is lost with the first person
         await using var second = await HhsNode.StartAsync(new());

@@ -1,5 +1,5 @@
-using Hhs.Actors.Private;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Private;
 

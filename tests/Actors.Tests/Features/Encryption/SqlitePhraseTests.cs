@@ -1,9 +1,10 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Journal;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 using Microsoft.Data.Sqlite;
 
 namespace Hhs.Actors.Tests.Private;

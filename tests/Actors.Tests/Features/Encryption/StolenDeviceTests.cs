@@ -1,12 +1,11 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 using static Hhs.Actors.Tests.Private.Devices;
 
 namespace Hhs.Actors.Tests.Private;

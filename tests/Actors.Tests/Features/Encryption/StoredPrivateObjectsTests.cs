@@ -1,9 +1,9 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
 using Hhs.Actors.Tests.Journal.Postgres;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Private;
 

@@ -1,8 +1,6 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Private;
 
@@ -67,5 +65,5 @@ public sealed class UndoTests
         Assert.Contains(carol.Person.KeyId, (await guests.Object.MembersAsync(Cancel)).Select(one => one.Person));
     }
 
-    private static Hhs.Model.Types.Sealed.Card Person() => new DeviceUser(new MemoryJournal(), SecretKey.Generate(SystemRandom.Instance)).GetOrCreate().Card;
+    private static Hhs.Model.Card Person() => new DeviceUser(new MemoryJournal(), SecretKey.Generate(SystemRandom.Instance)).GetOrCreate().Card;
 }

@@ -6,6 +6,7 @@ using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.History;
 

@@ -1,6 +1,7 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
@@ -9,6 +10,7 @@ using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.History;
 
@@ -218,7 +220,7 @@ public sealed class HistoryTests : IAsyncLifetime
         Assert.Matches("^AAAAAAAA.{8}~J. Doe.2J$", ((Literal.Map)(await counter.Object.LogAsync().LastAsync()).Payload).Text("nonce"));
         Assert.Equal(["- J. Doe[2J 1"], (await counter.Object.HistoryAsync()).Select(Told));
         // SQL tables know their edits by a point in the nonce.
-        Assert.Empty((await counter.Object.AskAsync<Actors.Collections.TableMessages.Names>(new Actors.Collections.TableMessages.NamedSince([]))).Entries!);
+        Assert.Empty((await counter.Object.AskAsync<TableMessages.Names>(new TableMessages.NamedSince([]))).Entries!);
     }
 
     [Theory(Timeout = Hang.Test), Trait("Category", "Long")]

@@ -4,6 +4,7 @@ using Hhs.Actors.Tests.Collections;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.History;
 

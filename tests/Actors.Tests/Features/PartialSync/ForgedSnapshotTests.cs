@@ -1,8 +1,8 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Parts;
+using Hhs.Model;
 using Hhs.Model.Json;
-using Hhs.Model.States;
 using Hhs.Model.Types.Set;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Parts;
 

@@ -1,7 +1,5 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
@@ -10,6 +8,7 @@ using Hhs.Model.Types;
 using Hhs.Model.Types.Log;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Parts;
 

@@ -1,6 +1,7 @@
 using Hhs.Actors.Parts;
 using Hhs.Actors.Tests.Samples;
 using Hhs.Model.Types;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Parts;
 

@@ -4,7 +4,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Passivation;
 using Hhs.Model.Json;
-using Hhs.Protocols.Parts;
+using Hhs.Protocols;
 
 namespace Hhs.Actors.Tests.Parts;
 

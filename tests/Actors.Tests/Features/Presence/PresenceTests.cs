@@ -1,9 +1,9 @@
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Model;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Presence;
 

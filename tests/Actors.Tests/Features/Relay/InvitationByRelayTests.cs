@@ -1,5 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Relay;
 

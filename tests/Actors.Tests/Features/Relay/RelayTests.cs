@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Hhs.Actors.Audiences;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Relay;
@@ -14,9 +13,9 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Set;
-using Hhs.Protocols.Mux;
+using Hhs.Protocols;
 using Hhs.Protocols.Relay;
-using Hhs.Protocols.Wire;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Relay;
 

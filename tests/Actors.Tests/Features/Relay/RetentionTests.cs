@@ -1,12 +1,11 @@
 using Hhs.Actors.Attachments;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Relay;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Hostile;
 using Hhs.Actors.Tests.Mesh;
 using Hhs.Model.Hashing;
 using Hhs.Protocols.Relay;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Relay;
 

@@ -1,15 +1,14 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Actors.Singletons;
 using Hhs.Actors.Tests.Hostile;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Mux;
+using Hhs.Protocols;
 using Hhs.Protocols.Relay;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Relay;
 

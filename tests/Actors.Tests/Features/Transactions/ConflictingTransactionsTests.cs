@@ -4,6 +4,7 @@ using Hhs.Actors.Spaces;
 using Hhs.Model.Hashing;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Spaces;
 

@@ -1,7 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests.Mesh;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Tests.Spaces;
 

@@ -5,7 +5,6 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Counter;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Tests.Spaces;
 

@@ -6,6 +6,7 @@ using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests.Mesh;
 using Hhs.Model;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Spaces;
 

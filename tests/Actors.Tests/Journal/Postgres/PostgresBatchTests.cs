@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 using Hhs.Tests.Contracts;
 using static Hhs.Tests.Contracts.SampleLog;
 

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Journal.Postgres;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
+using Hhs.Replicas;
 using Hhs.Tests.Contracts;
 using static Hhs.Tests.Contracts.SampleLog;
 

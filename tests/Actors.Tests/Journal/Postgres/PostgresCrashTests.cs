@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Journal.Postgres;
 using Hhs.Model.Hashing;
 using Hhs.Tests.Contracts;
 using static Hhs.Tests.Contracts.SampleLog;

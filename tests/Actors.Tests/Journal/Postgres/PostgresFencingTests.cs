@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Journal.Postgres;
 using Hhs.Model.Hashing;
 using Hhs.Tests.Contracts;
 using Npgsql;

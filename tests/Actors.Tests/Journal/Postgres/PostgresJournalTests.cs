@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Journal.Postgres;
 using Hhs.Tests.Contracts;
 
 namespace Hhs.Actors.Tests.Journal.Postgres;

@@ -1,5 +1,4 @@
-using Hhs.Actors.Journal;
-using Hhs.Actors.Journal.Postgres;
+using Hhs.Replicas;
 using Hhs.Tests.Contracts;
 using static Hhs.Tests.Contracts.SampleLog;
 

@@ -1,5 +1,5 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Journal.Postgres;
+using Hhs.Replicas;
 using Hhs.Tests.Contracts;
 using Npgsql;
 using static Hhs.Tests.Contracts.SampleLog;

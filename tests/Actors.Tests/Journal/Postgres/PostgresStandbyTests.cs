@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Journal.Postgres;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 using Hhs.Tests.Contracts;
 using Npgsql;
 using static Hhs.Tests.Contracts.SampleLog;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
-using Hhs.Actors.Journal.Postgres;
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 using Npgsql;
 
 namespace Hhs.Actors.Tests.Journal.Postgres;

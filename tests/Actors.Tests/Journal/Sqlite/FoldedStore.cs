@@ -1,5 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Model.Hashing;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
 namespace Hhs.Actors.Tests.Journal;
 

@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal;
+using Hhs.Sqlite;
 using Hhs.Tests.Contracts;
 using Microsoft.Data.Sqlite;
 using static Hhs.Tests.Contracts.SampleLog;

@@ -1,4 +1,4 @@
-using Hhs.Actors.Journal;
+using Hhs.Sqlite;
 
 namespace Hhs.Actors.Tests.Journal;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
+using Hhs.Sqlite;
 using Hhs.Tests.Contracts;
 using Microsoft.Data.Sqlite;
 using static Hhs.Tests.Contracts.SampleLog;

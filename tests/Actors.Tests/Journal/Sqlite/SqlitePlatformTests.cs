@@ -2,6 +2,8 @@ using System.Reflection;
 using System.Text;
 using System.Text.RegularExpressions;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 using Hhs.Tests.Contracts;
 using SQLitePCL;
 using static Hhs.Tests.Contracts.SampleLog;

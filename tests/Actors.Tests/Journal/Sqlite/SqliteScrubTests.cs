@@ -3,6 +3,8 @@ using Akka.Actor;
 using Akka.Configuration;
 using Hhs.Actors.Journal;
 using Hhs.Model.Hashing;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 using Hhs.Tests.Contracts;
 using static Hhs.Tests.Contracts.SampleLog;
 

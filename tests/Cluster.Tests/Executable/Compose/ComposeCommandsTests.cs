@@ -1,4 +1,4 @@
-using Hhs.Node.Demo.Clusters;
+using Hhs.Node;
 using Npgsql;
 
 namespace Hhs.Cluster.Tests.Executable;

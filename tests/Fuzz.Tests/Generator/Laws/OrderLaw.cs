@@ -1,6 +1,6 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Fuzz.Tests.Generator;
 

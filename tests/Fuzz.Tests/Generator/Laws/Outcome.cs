@@ -1,9 +1,8 @@
-using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Dag;
-using Hhs.Model.States;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Fuzz.Tests.Generator;
 

@@ -1,5 +1,6 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Sealed;
+using Hhs.Model;
+using Hhs.Replicas;
 
 namespace Hhs.Fuzz.Tests.Generator;
 

@@ -1,9 +1,9 @@
-using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Fuzz.Tests.Generator;
 

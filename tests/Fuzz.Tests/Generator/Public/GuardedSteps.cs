@@ -1,8 +1,8 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Tests.States.Oracle;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Fuzz.Tests.Generator;
 

@@ -1,7 +1,7 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Fuzz.Tests.Generator;
 

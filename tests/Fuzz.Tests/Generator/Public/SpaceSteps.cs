@@ -1,9 +1,8 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Counter;
-using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Fuzz.Tests.Generator;
 

@@ -1,5 +1,5 @@
-using Hhs.Actors.Journal;
 using Hhs.Model.Hashing;
+using Hhs.Replicas;
 
 namespace Hhs.Fuzz.Tests.Generator;
 

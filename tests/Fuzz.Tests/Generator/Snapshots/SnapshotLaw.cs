@@ -1,4 +1,4 @@
-using Hhs.Model.Types.Sealed;
+using Hhs.Model;
 
 namespace Hhs.Fuzz.Tests.Generator;
 

@@ -1,6 +1,4 @@
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
+using Hhs.Model;
 
 namespace Hhs.Groups.Tests;
 

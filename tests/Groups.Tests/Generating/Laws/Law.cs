@@ -1,7 +1,3 @@
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Groups.Tests;
 
 /// <summary>Ends a history at the first broken promise.</summary>

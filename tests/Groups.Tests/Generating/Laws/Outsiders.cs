@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
-using Hhs.Model.Hashing;
+using Hhs.Model;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups.Tests;
 

@@ -1,6 +1,4 @@
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Groups.Tests;
 

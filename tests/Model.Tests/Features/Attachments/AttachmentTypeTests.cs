@@ -2,7 +2,6 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Model.Tests.Types.Attachments;

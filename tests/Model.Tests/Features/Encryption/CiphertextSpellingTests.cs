@@ -1,6 +1,5 @@
 using System.Text;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Model.Tests.Types.Sealed;
 

@@ -1,11 +1,8 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Packing;
-using Hhs.Model.States;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Log;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Model.Tests.Types.Sealed;
 

@@ -1,6 +1,5 @@
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Model.Tests.Types.Sealed;
 

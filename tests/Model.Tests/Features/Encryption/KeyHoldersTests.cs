@@ -1,5 +1,4 @@
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Model.Tests.Types.Sealed;
 

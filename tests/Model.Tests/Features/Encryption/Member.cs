@@ -4,8 +4,6 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Text;
 
 namespace Hhs.Model.Tests.Types.Sealed;

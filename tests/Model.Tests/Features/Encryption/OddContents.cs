@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Model.Tests.Types.Sealed;
 

@@ -2,8 +2,6 @@ using System.Text;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Sealed;
-using Hhs.Model.Types.Text;
 
 namespace Hhs.Model.Tests.Types.Sealed;
 

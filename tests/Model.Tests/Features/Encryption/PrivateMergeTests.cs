@@ -1,7 +1,6 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Log;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Set;
 
 namespace Hhs.Model.Tests.Types.Sealed;

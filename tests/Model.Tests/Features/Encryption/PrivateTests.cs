@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Sealed;
-
 namespace Hhs.Model.Tests.Types.Sealed;
 
 /// <summary>Private objects, as people use them.</summary>

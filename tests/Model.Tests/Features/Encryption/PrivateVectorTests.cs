@@ -1,7 +1,6 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Text;
 
 namespace Hhs.Model.Tests.Types.Sealed;

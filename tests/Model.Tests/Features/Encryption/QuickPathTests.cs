@@ -1,8 +1,6 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Model.Tests.Types.Sealed;
 

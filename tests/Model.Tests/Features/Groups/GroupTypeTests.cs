@@ -1,9 +1,7 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.Log;
-using Hhs.Model.Types.Opaque;
 
 namespace Hhs.Model.Tests.Types.Groups;
 

@@ -1,8 +1,5 @@
 using Hhs.Model.Dag;
-using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Parts;
-using Hhs.Model.States;
 using Hhs.Model.Tests.Contracts;
 using Hhs.Model.Tests.States.Oracle;
 using Hhs.Model.Tests.Types;

@@ -3,7 +3,6 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Parts;
-using Hhs.Model.States;
 using Hhs.Model.Tests.Types;
 using Hhs.Model.Tests.Types.Capabilities;
 using Hhs.Model.Types;

@@ -1,6 +1,4 @@
 using Hhs.Model.Json;
-using Hhs.Model.Packing;
-using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Model.Tests.Types.Ruled;
 

@@ -6,7 +6,6 @@ using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Model.Tests.Types.Space;
 

@@ -5,11 +5,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Settling;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;
-using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Members;
-using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Register;
-using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Model.Tests.Types.Space;

@@ -2,7 +2,6 @@ using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;
-using Hhs.Model.Types.Opaque;
 
 namespace Hhs.Model.Tests.Types.Opaque;
 

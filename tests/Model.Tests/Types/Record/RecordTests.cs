@@ -1,9 +1,7 @@
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Tests.Contracts;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;

@@ -2,7 +2,6 @@ using System.Text.Json;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Files;
-using Hhs.Node.Output;
 using static Hhs.Node.Tests.Commands.TypeCommandsTests;
 
 namespace Hhs.Node.Tests.Commands.Files;

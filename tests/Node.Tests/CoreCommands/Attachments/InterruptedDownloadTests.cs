@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Hhs.Actors.Tests;
-using Hhs.Node.Output;
 using static Hhs.Node.Tests.Commands.TypeCommandsTests;
 
 namespace Hhs.Node.Tests.Commands;

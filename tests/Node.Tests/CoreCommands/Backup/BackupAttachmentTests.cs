@@ -1,5 +1,5 @@
+using Hhs.Actors;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Model.Json;
 using static Hhs.Node.Tests.Commands.TypeCommandsTests;
 

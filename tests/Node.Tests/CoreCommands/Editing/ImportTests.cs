@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Tests.Commands;
 

@@ -1,5 +1,3 @@
-using Hhs.Node.Output;
-
 namespace Hhs.Node.Tests.Commands;
 
 /// <summary>Rows of an imported list are changed one by one, as <c>hhs show</c> names them.</summary>

@@ -1,8 +1,6 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Tests.Samples;
 using Hhs.Model.Types;
-using Hhs.Node.Commands;
-using Hhs.Node.Output;
 using static Hhs.Node.Tests.Commands.TypeCommandsTests;
 
 namespace Hhs.Node.Tests.Commands;

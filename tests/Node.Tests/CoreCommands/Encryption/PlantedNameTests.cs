@@ -1,6 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Model.Json;
-using Hhs.Node.Commands;
+using Hhs.Replicas;
 using static Hhs.Node.Tests.Commands.PrivateTests;
 
 namespace Hhs.Node.Tests.Commands;

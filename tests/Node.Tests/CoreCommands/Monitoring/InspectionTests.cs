@@ -1,10 +1,9 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using Hhs.Actors;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Tests.Telemetry;
-using Hhs.Node.Health;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Tests.Commands.Inspection;
 

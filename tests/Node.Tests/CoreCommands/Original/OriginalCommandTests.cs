@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Hhs.Model.Types;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Tests.Commands;
 

@@ -1,11 +1,11 @@
 using System.Text;
 using System.Text.Json;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Settings;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.States;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
 namespace Hhs.Node.Tests.Commands.Parts;
 

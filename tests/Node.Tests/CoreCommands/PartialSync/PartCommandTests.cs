@@ -94,7 +94,7 @@ public sealed class PartCommandTests
         Assert.Contains("cnn", shown.Output);
         Assert.DoesNotContain("dnn", shown.Output);
         Assert.Contains("The rest of the object is not here.", shown.Output);
-        await TypeCommandsTests.Fails(bob, Hhs.Node.Output.ExitCode.Refused, "only a part of the object is here, and not its history", "history", "people");
+        await TypeCommandsTests.Fails(bob, Hhs.Node.ExitCode.Refused, "only a part of the object is here, and not its history", "history", "people");
         var exported = await bob.HhsAsync("export", "people");
         Assert.Contains("bnn", exported.Output);
         Assert.Contains("only a part of the object is exported", exported.Errors);

@@ -2,9 +2,9 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
-using Hhs.Node.Output;
 using Hhs.Peer;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Node.Tests.Commands;
 

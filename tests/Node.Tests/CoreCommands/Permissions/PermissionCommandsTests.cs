@@ -1,4 +1,3 @@
-using Hhs.Node.Output;
 using static Hhs.Node.Tests.Commands.TypeCommandsTests;
 
 namespace Hhs.Node.Tests.Commands;

@@ -2,6 +2,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Groups;
+using Hhs.Replicas;
 
 namespace Hhs.Node.Tests.Commands.Spaces;
 

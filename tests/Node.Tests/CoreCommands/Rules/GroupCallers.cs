@@ -4,11 +4,10 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Groups;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Node.Output;
 using Hhs.Peer;
-using Hhs.Peer.Calls;
 
 namespace Hhs.Node.Tests.Commands.Spaces;
 
@@ -58,7 +57,7 @@ internal class TypedCaller : GroupCaller
         await using var peer = new HhsPeer
         {
             Folder = Data.Path, Warn = _ => { },
-            Connect = address => isOnline ? Peer.App.WebSocketFrames.ConnectAsync(address) : throw new IOException("offline"),
+            Connect = address => isOnline ? WebSocketFrames.ConnectAsync(address) : throw new IOException("offline"),
         };
         return await call(peer);
     }

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Tests.Commands.Spaces;
 

@@ -1,5 +1,3 @@
-using Hhs.Node.Demo.Clusters;
-
 namespace Hhs.Node.Tests.Commands;
 
 public sealed class PostgresTests

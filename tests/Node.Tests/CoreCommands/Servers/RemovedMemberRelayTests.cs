@@ -4,12 +4,10 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
 using Hhs.Peer;
-using Hhs.Peer.App;
-using Hhs.Peer.Sessions;
+using Hhs.Replicas;
 
 namespace Hhs.Node.Tests.Commands;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Hhs.Actors.Tests;
-using Hhs.Node.Output;
 using static Hhs.Node.Tests.Commands.TypeCommandsTests;
 
 namespace Hhs.Node.Tests.Commands;

@@ -2,8 +2,6 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Json;
-using Hhs.Node.Commands.Nodes;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Tests.Commands;
 

@@ -1,6 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Node.Commands.Nodes;
 
 namespace Hhs.Node.Tests.Commands;
 

@@ -5,9 +5,6 @@ using Hhs.Actors.Discovery;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
-using Hhs.Node.Commands;
-using Hhs.Node.Commands.Nodes;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Tests.Commands;
 

@@ -1,8 +1,8 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
-using Hhs.Node.Output;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
 namespace Hhs.Node.Tests.Commands;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Hhs.Node.Output;
 using static Hhs.Node.Tests.Commands.TypeCommandsTests;
 
 namespace Hhs.Node.Tests.Commands.Spaces;

@@ -1,8 +1,6 @@
 using Hhs.Actors.Spaces;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Node.Commands.Spaces;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Tests.Commands.Spaces;
 

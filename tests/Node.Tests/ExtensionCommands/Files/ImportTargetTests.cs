@@ -1,4 +1,3 @@
-using Hhs.Node.Output;
 using Hhs.Node.Tests.Groups;
 
 namespace Hhs.Node.Tests.Commands.Files;

@@ -1,6 +1,5 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Node.Demo.Clusters;
 using Hhs.Sql;
 using Npgsql;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Tests;
-using Hhs.Node.Demo.Clusters;
 using Npgsql;
 
 namespace Hhs.Node.Tests.Commands;

@@ -1,5 +1,3 @@
-using Hhs.Node.Output;
-
 namespace Hhs.Node.Tests.Commands;
 
 public sealed class QueryTests

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Hhs.Node.Demo.Clusters;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 

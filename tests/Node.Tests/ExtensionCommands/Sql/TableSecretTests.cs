@@ -1,10 +1,8 @@
 using System.Runtime.Versioning;
 using System.Text;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Node.Demo.Clusters;
-using Hhs.Node.Output;
 using Hhs.Node.Tests.Groups;
+using Hhs.Replicas;
 using Npgsql;
 
 namespace Hhs.Node.Tests.Commands;

@@ -1,9 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
-using Hhs.Groups;
 using Hhs.Hosting.Tests.Tabs;
-using Hhs.Peer.App;
 using Hhs.Peer.Tests.Rules;
 
 namespace Hhs.Peer.Tests.App;

@@ -1,7 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Peer.App;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.App.Tabs;
 

@@ -1,15 +1,12 @@
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
 using Hhs.Actors.Tests;
 using Hhs.Hosting.Tests.Tabs;
+using Hhs.Loop;
 using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Sealed;
-using Hhs.Peer.App;
-using Hhs.Peer.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.App;
 

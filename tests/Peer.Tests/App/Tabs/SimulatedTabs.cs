@@ -1,4 +1,4 @@
-using Hhs.Peer.App;
+using Hhs.Loop;
 
 namespace Hhs.Peer.Tests.App.Tabs;
 

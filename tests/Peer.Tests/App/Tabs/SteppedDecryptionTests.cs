@@ -1,11 +1,10 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Hosting.Tests.Tabs;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Sealed;
-using Hhs.Peer.App;
-using Hhs.Peer.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.App;
 

@@ -1,4 +1,4 @@
-using Hhs.Peer.App;
+using Hhs.Loop;
 using static System.TimeSpan;
 
 namespace Hhs.Peer.Tests.App.Tabs;

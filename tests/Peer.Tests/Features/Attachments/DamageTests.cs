@@ -1,16 +1,15 @@
 using System.Threading.Channels;
+using Hhs.Actors;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
+using Hhs.Loop;
+using Hhs.Model;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Log;
 using Hhs.Peer.Tests.Attachments.Storage;
 using Hhs.Peer.Tests.Store;
-using Hhs.Model.Json;
-using Hhs.Model.Types.Attachments;
-using Hhs.Model.Types.Log;
-using Hhs.Peer;
-using Hhs.Peer.Calls;
-using Hhs.Peer.Store;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Attachments;
 

@@ -1,11 +1,10 @@
 using System.Text;
-using Hhs.Actors.Attachments;
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Tests;
-using Hhs.Model.Types.Attachments;
+using Hhs.Model;
 using Hhs.Protocols.Relay;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Attachments;
 

@@ -1,18 +1,19 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Hhs.Actors;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Relay;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Attachments;
-using Hhs.Peer;
 using Hhs.Protocols.Relay;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Attachments;
 

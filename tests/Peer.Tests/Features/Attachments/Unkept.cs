@@ -1,6 +1,7 @@
 using Hhs.Actors.Attachments;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Attachments;
 

@@ -1,8 +1,7 @@
 using System.IO.Pipelines;
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Model;
-using Hhs.Model.Types.Attachments;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Attachments;
 

@@ -6,8 +6,8 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
 using Hhs.Groups;
-using Hhs.Model.Types.Attachments;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
+using Hhs.Model;
 
 namespace Hhs.Peer.Tests.Groups;
 

@@ -1,9 +1,8 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
 using Hhs.Actors.Tests;
 using Hhs.Groups;
-using Hhs.Model.Types.Sealed;
+using Hhs.Model;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 

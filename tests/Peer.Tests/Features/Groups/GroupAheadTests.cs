@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Tests;
 using Hhs.Groups;
 
 namespace Hhs.Peer.Tests.Groups;

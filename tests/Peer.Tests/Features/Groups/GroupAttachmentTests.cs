@@ -1,11 +1,12 @@
+using Hhs.Actors;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Relay;
 using Hhs.Groups;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 

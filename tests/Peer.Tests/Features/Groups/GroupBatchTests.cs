@@ -1,7 +1,7 @@
-using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Groups;
 using Hhs.Model.Settling;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 

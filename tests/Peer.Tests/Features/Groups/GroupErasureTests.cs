@@ -7,8 +7,10 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
 using Hhs.Groups;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
-using Hhs.Peer.Objects;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
 namespace Hhs.Peer.Tests.Groups;
 
@@ -230,7 +232,7 @@ public sealed class GroupErasureTests : Clubs
         var parts = replica.Parts;
         byte[][] opened =
         [
-            .. replica.History().Select(each => Model.Json.JsonText.Write(each.Write.Transaction)),
+            .. replica.History().Select(each => Hhs.Model.JsonText.Write(each.Write.Transaction)),
             .. Enum.GetValues<Note>().SelectMany(parts.Logs.Diary.All).Select(note => note.Value.ToArray()),
             BaseCodec.Write(parts.Loader.Origin!.TryLoad(parts.Logs.Files)!),
             GroupSnapshot.Save(parts, view.Indexes),

@@ -1,9 +1,10 @@
-using Hhs.Actors.Journal;
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Relay;
 using Hhs.Groups;
-using static Hhs.Actors.Objects.GroupAttachmentMessages;
+using Hhs.Replicas;
+using static Hhs.Replicas.GroupAttachmentMessages;
 
 namespace Hhs.Peer.Tests.Groups;
 
@@ -30,7 +31,7 @@ public sealed class GroupFileErasureTests : Albums
         await Eventually.Holds(async () => !await HostsAsync(relay, erased), "the relay has dropped the file without the owner");
 
         // Eve's device still has her item, and offers its file.
-        Assert.NotEqual(Actors.Attachments.TransferOutcome.Whole, (await eve.Opened.AttachmentPeers.OfferAsync(erased.Id, relay.KeyId, Cancel)).Outcome);
+        Assert.NotEqual(TransferOutcome.Whole, (await eve.Opened.AttachmentPeers.OfferAsync(erased.Id, relay.KeyId, Cancel)).Outcome);
         foreach (string name in new[] { "ann", "bob" })
         {
             await using var device = Start(name, relay);

@@ -1,4 +1,3 @@
-using Hhs.Actors.Tests;
 using Hhs.Groups;
 
 namespace Hhs.Peer.Tests.Groups;

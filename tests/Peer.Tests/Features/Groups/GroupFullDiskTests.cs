@@ -4,7 +4,9 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Relay;
 using Hhs.Groups;
+using Hhs.Loop;
 using Hhs.Model;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 

@@ -6,14 +6,14 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Relay;
+using Hhs.Loop;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Groups;
 using Hhs.Model.Types.Log;
 using Hhs.Peer.Tests.App;
-using Hhs.Protocols;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 
@@ -232,7 +232,7 @@ public sealed class GroupHostTests : Apps
 
         public IObjectHost Host => (IObjectHost?)Loop ?? Node!.Runtime.Client;
 
-        public Actors.LocalDevice.Device Device => Loop?.Device ?? Node!.Device;
+        public Hhs.Replicas.Device Device => Loop?.Device ?? Node!.Device;
 
         public async Task<Member> StartNodeAsync(HhsSettings settings)
         {

@@ -1,8 +1,8 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
 using Hhs.Actors.Tests;
 using Hhs.Groups;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 

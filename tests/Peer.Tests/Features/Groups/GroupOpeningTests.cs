@@ -1,9 +1,9 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Tests;
 using Hhs.Groups;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 

@@ -2,6 +2,7 @@ using Hhs.Actors.Audiences;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Groups;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 

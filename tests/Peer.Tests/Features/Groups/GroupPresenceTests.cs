@@ -1,8 +1,8 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Groups;
+using Hhs.Model;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 

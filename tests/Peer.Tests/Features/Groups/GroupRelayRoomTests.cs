@@ -1,15 +1,15 @@
 using System.Text;
-using Hhs.Actors.Attachments;
+using Hhs.Actors;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Groups;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Attachments;
-using Hhs.Peer.Objects;
 using Hhs.Peer.Tests.Attachments;
 using Hhs.Protocols.Relay;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 
@@ -79,7 +79,7 @@ public sealed class GroupRelayRoomTests : Clubs
         return (Start("ann", _relay), Start("eve", _relay));
     }
 
-    private long BytesOf(IGroup<Club> club) => Actors.Journal.GroupLogs.BytesOf(_store, club.Id, Actors.Journal.GroupLogs.Of(_store, club.Id));
+    private long BytesOf(IGroup<Club> club) => Hhs.Replicas.GroupLogs.BytesOf(_store, club.Id, Hhs.Replicas.GroupLogs.Of(_store, club.Id));
 
     private bool KnowsRemoval(IGroup<Club> club, HhsPeer device) => _store.TryGetSetting(StoreKeys.RelayRemoved + club.Id, out var text)
         && Encoding.UTF8.GetString(text.Span).StartsWith($"{device.KeyId}|", StringComparison.Ordinal);

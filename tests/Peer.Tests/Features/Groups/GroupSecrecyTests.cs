@@ -1,11 +1,9 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
-using Hhs.Actors.Tests;
 using Hhs.Groups;
+using Hhs.Loop;
 using Hhs.Model.Types.Space;
-using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.Tests.Groups;
 

@@ -1,8 +1,9 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
-using Hhs.Peer.Store;
 using Hhs.Peer.Tests.Store;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
 namespace Hhs.Peer.Tests.Groups;
 

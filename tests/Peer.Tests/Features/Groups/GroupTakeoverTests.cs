@@ -1,7 +1,6 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Tests;
 using Hhs.Groups;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 

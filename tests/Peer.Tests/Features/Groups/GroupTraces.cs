@@ -3,7 +3,7 @@ using System.Text.Json;
 using Hhs.Actors.Journal;
 using Hhs.Groups;
 using Hhs.Model.Hashing;
-using Hhs.Tests;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 
@@ -15,7 +15,7 @@ internal sealed class GroupTraces(string text)
     /// <summary>Takes a sample of each record of the group's chapters, bases and diary.</summary>
     public void RecordLogs(IJournal journal, ContentHash group)
     {
-        foreach (var log in Actors.Journal.GroupLogs.Of(journal, group).Where(log => !log.Name.StartsWith("roster", StringComparison.Ordinal)))
+        foreach (var log in Hhs.Replicas.GroupLogs.Of(journal, group).Where(log => !log.Name.StartsWith("roster", StringComparison.Ordinal)))
         {
             // The first entry only names the log.
             foreach (var entry in journal.ReadIndex(log.Id).Skip(1).ToList())

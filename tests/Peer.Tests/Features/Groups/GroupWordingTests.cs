@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Groups;
 
 namespace Hhs.Peer.Tests.Groups;
 

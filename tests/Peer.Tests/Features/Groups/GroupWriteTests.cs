@@ -4,6 +4,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
 using Hhs.Groups;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 
@@ -196,7 +197,7 @@ public sealed class GroupWriteTests : Clubs
     private async Task<string[]> RecordsOfRelayAsync(IGroup<Club> club)
     {
         await using var relay = await HhsNode.StartAsync(new() { DataDirectory = FolderOf("relay") });
-        var store = new Actors.Objects.GroupStore(relay.Journal, club.Id);
+        var store = new GroupStore(relay.Journal, club.Id);
         var records = store.Logs.SelectMany(log => Enumerable.Range(0, store.CountOf(log)).Select(position => store.Read(log, position)));
         return [.. records.Select(record => Encoding.Latin1.GetString(record.Span))];
     }

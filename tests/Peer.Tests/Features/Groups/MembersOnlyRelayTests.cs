@@ -1,20 +1,15 @@
 using System.Text.RegularExpressions;
-using Hhs.Actors.Attachments;
+using Hhs.Actors;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Actors.Relay;
 using Hhs.Actors.Tests;
 using Hhs.Groups;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
 using Hhs.Peer.Tests.Attachments;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 

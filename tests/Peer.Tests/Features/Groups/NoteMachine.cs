@@ -7,6 +7,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 

@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 

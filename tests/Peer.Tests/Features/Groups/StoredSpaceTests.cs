@@ -3,7 +3,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Groups;
 using Hhs.Model.Json;
-using Hhs.Peer.Calls;
 
 namespace Hhs.Peer.Tests.Groups;
 

@@ -1,7 +1,8 @@
+using Hhs.Actors;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Groups;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
 
 namespace Hhs.Peer.Tests.Groups;
 

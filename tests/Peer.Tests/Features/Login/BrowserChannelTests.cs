@@ -1,6 +1,6 @@
 using System.Net;
+using Hhs.Login;
 using Hhs.Model.Identity;
-using Hhs.Peer.App;
 using Hhs.Peer.Tests.Attachments.Storage;
 
 namespace Hhs.Peer.Tests.Login;

@@ -1,5 +1,7 @@
-using Hhs.Actors.Journal;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Peer.Sessions;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests;
 

@@ -1,6 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Spaces;
 using Hhs.Peer.Tests.App;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Rules;
 

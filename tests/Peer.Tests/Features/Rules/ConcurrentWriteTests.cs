@@ -1,10 +1,9 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Actors.Tests;
 using Hhs.Model.Json;
 using Hhs.Peer.Tests.Calls;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Rules;
 

@@ -1,11 +1,8 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Groups;
-using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Peer.Calls;
 using Hhs.Peer.Tests.App;
 
 namespace Hhs.Peer.Tests.Rules;

@@ -1,11 +1,11 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
+using Hhs.Model;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Ruled;
 using Hhs.Peer.Tests.Calls;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Rules;
 

@@ -1,7 +1,6 @@
 using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Peer.Calls;
 using Hhs.Peer.Tests.Calls;
 
 namespace Hhs.Peer.Tests.Rules;

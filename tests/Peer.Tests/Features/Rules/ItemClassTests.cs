@@ -4,10 +4,11 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
 using Hhs.Groups;
+using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
 using Hhs.Peer.Tests.App;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Rules;
 

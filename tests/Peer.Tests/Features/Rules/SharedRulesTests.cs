@@ -4,6 +4,7 @@ using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
 using Hhs.Groups;
 using Hhs.Peer.Tests.App;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Rules;
 

@@ -1,5 +1,5 @@
 using Hhs.Actors.Journal;
-using Hhs.Peer.Store;
+using Hhs.Loop;
 using Hhs.Peer.Tests.Store;
 using Hhs.Tests.Contracts;
 using static Hhs.Tests.Contracts.SampleLog;

@@ -1,7 +1,6 @@
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
+using Hhs.Model;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 using static Hhs.Tests.Contracts.SampleLog;
 
 namespace Hhs.Peer.Tests.Snapshots;

@@ -1,18 +1,20 @@
 using System.Net;
 using System.Net.Sockets;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Sealed;
-using Hhs.Peer.Store;
 using Hhs.Peer.Tests.App;
 using Hhs.Peer.Tests.Store;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
 namespace Hhs.Peer.Tests.Snapshots;
 

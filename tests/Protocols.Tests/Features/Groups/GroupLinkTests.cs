@@ -1,5 +1,4 @@
 using Hhs.Model;
-using Hhs.Protocols.Sync;
 
 namespace Hhs.Protocols.Tests.Sync;
 

@@ -3,7 +3,6 @@ using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.States;
 using Hhs.Model.Types;
 using Hhs.Protocols.Tests.Sync;
 

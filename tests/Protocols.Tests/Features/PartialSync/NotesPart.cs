@@ -1,11 +1,9 @@
 using System.Text;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Parts;
-using Hhs.Model.States;
-using Hhs.Protocols.Parts;
 
 namespace Hhs.Protocols.Tests.Parts;
 

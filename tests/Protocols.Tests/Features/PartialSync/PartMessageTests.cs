@@ -3,8 +3,6 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.States;
-using Hhs.Protocols.Parts;
 
 namespace Hhs.Protocols.Tests.Parts;
 

@@ -1,9 +1,7 @@
 using System.Text;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
-using Hhs.Model.Parts;
-using Hhs.Model.States;
-using Hhs.Protocols.Parts;
 using Hhs.Protocols.Tests.Sync;
 
 namespace Hhs.Protocols.Tests.Parts;

@@ -3,11 +3,8 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.States;
-using Hhs.Protocols.Parts;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tests.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Tests.Parts;
 

@@ -1,8 +1,7 @@
 using System.Text;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.States;
-using Hhs.Protocols.Parts;
 
 namespace Hhs.Protocols.Tests.Parts;
 

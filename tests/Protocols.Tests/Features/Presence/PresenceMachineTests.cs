@@ -1,7 +1,6 @@
 using System.Text;
+using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Sealed;
-using Hhs.Protocols.Presence;
 
 namespace Hhs.Protocols.Tests.Presence;
 

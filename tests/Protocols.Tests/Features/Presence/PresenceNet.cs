@@ -1,8 +1,6 @@
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Sealed;
-using Hhs.Protocols.Presence;
 
 namespace Hhs.Protocols.Tests.Presence;
 

@@ -1,7 +1,4 @@
 using Hhs.Model.Hashing;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Presence;
-using Hhs.Protocols.Session;
 using Hhs.Protocols.Tests.Session;
 
 namespace Hhs.Protocols.Tests.Presence;

@@ -1,9 +1,7 @@
 using System.Text;
 using System.Text.Json;
+using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Sealed;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Presence;
 
 namespace Hhs.Protocols.Tests.Presence;
 

@@ -1,7 +1,8 @@
 using Hhs.Actors.Objects;
 using Hhs.Groups;
+using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
 

@@ -1,11 +1,11 @@
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
 using Hhs.Groups;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
-using Hhs.Peer.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
 
@@ -97,7 +97,7 @@ internal sealed class ClubPeer
         if (Peer.IsUp || _isLost) return;
         (Peer.Disk.WritesBeforeCrash, CommitsBeforeCrash, WritesAfterNextBase) = (null, null, null);
         Peer.Restart();
-        var diaries = Actors.Journal.GroupLogs.Of(Peer.Tab.Journal, _club.Id).Where(log => log.Name.StartsWith("diary/", StringComparison.Ordinal));
+        var diaries = Hhs.Replicas.GroupLogs.Of(Peer.Tab.Journal, _club.Id).Where(log => log.Name.StartsWith("diary/", StringComparison.Ordinal));
         if (diaries.Count(log => Peer.Tab.Journal.TryGetSummary(log.Id, out _)) > 1) _club.Counters.Add("crashes between a commit and its deletions");
         if (Peer.Tab.Journal.Persistent?.Snapshots?.Read(_club.Id) is not null) _club.Counters.Add("starts with a snapshot");
         if (Follows) Follow();

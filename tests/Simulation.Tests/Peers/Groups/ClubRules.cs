@@ -1,7 +1,6 @@
 using Hhs.Groups;
+using Hhs.Model;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
 

@@ -1,5 +1,5 @@
 using Hhs.Groups;
-using Hhs.Model.Types.Sealed;
+using Hhs.Model;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
 

@@ -1,8 +1,8 @@
-using Hhs.Actors.Collections;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Model.Types;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

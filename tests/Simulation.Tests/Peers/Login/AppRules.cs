@@ -1,12 +1,11 @@
-using Hhs.Actors.Collections;
-using Hhs.Actors.Mesh;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
+using Hhs.Actors;
 using Hhs.Hosting;
+using Hhs.Login;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

@@ -1,5 +1,5 @@
+using Hhs.Loop;
 using Hhs.Model.Hashing;
-using Hhs.Peer.Store;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

@@ -1,12 +1,13 @@
 using Hhs.Actors.Objects;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Space;
-using Hhs.Peer.Objects;
+using Hhs.Protocols;
 using Hhs.Protocols.Tests.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

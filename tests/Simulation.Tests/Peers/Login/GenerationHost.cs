@@ -1,14 +1,15 @@
+using Hhs.Actors;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Hosting;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Peer;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

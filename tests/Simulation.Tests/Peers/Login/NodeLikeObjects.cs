@@ -1,10 +1,11 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Hosting;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Peer;
-using Hhs.Protocols.Presence;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

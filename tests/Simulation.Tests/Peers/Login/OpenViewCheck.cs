@@ -1,7 +1,8 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
+using Hhs.Loop;
 using Hhs.Model.Json;
-using Hhs.Peer.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

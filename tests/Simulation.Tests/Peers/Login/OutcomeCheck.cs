@@ -1,7 +1,7 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Replay;
 using Hhs.Hosting;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

@@ -1,4 +1,4 @@
-using Hhs.Protocols.Login;
+using Hhs.Login;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

@@ -1,11 +1,9 @@
-using Hhs.Actors.Mesh;
-using Hhs.Actors.Objects;
+using Hhs.Actors;
+using Hhs.Loop;
 using Hhs.Model.Dag;
-using Hhs.Peer;
 using Hhs.Peer.Sessions;
 using Hhs.Protocols;
-using Hhs.Protocols.Session;
-using Hhs.Protocols.Wire;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

@@ -1,6 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Hosting;
-using Hhs.Peer.Sessions;
+using Hhs.Loop;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

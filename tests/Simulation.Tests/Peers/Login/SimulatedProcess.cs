@@ -1,11 +1,9 @@
 using System.Text;
-using Hhs.Actors.Objects;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
-using Hhs.Peer;
-using Hhs.Peer.Login;
-using Hhs.Peer.Objects;
-using Hhs.Peer.Store;
 using Hhs.Protocols.Tests.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

@@ -1,13 +1,13 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Hosting;
+using Hhs.Login;
+using Hhs.Loop;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Peer;
-using Hhs.Protocols.Login;
-using Hhs.Protocols.Mux;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

@@ -1,9 +1,8 @@
-using Hhs.Actors.Mesh;
+using Hhs.Actors;
 using Hhs.Hosting;
+using Hhs.Login;
 using Hhs.Model.Identity;
-using Hhs.Peer.Login;
-using Hhs.Protocols.Login;
-using Hhs.Protocols.Sync;
+using Hhs.Protocols;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

@@ -3,6 +3,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Hosting;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -10,7 +11,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Log;
-using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

@@ -1,6 +1,6 @@
-using Hhs.Actors.Collections;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

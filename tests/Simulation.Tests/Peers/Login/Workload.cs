@@ -8,6 +8,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

@@ -1,5 +1,4 @@
-using Hhs.Model.Hashing;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 

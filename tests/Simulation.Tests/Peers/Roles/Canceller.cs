@@ -1,5 +1,5 @@
 using Hhs.Model.Dag;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 

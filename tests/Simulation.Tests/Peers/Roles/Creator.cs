@@ -1,4 +1,5 @@
 using System.Text;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -8,11 +9,9 @@ using Hhs.Model.Tests.States.Oracle;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Set;
-using Hhs.Model.Types.Space;
+using Hhs.Protocols;
 using Hhs.Protocols.Tests.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 

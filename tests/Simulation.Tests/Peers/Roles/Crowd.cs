@@ -1,4 +1,4 @@
-using Hhs.Protocols.Parts;
+using Hhs.Protocols;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 

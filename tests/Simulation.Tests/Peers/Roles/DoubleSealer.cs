@@ -1,3 +1,4 @@
+using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Space;
 

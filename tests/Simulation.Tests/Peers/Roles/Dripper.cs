@@ -1,6 +1,4 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 

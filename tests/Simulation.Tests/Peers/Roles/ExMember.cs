@@ -1,6 +1,6 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 

@@ -1,8 +1,8 @@
 using System.Text;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 

@@ -1,5 +1,5 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;

@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Simulation.Tests.Peers.Roles;
 
 /// <summary>Sends what it hears back with some bytes changed, cut off or put together.</summary>

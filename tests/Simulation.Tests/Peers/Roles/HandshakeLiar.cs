@@ -1,13 +1,10 @@
 using System.Text;
 using Hhs.Actors.Mesh;
+using Hhs.Loop;
 using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Peer.Sessions;
-using Hhs.Protocols.Channel;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Pool;
+using Hhs.Protocols;
 using Hhs.Protocols.Tests.Sync;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;

@@ -1,7 +1,7 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 

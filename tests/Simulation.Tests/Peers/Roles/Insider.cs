@@ -1,9 +1,8 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Tests.Sync;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;

@@ -1,10 +1,11 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Attachments;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 

@@ -1,3 +1,4 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -6,7 +7,7 @@ using Hhs.Model.Tests;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 
@@ -39,7 +40,7 @@ internal sealed class Misspeller(PeerWorld world, string name, int seed, Team te
 
     private Literal PayloadFor(ReplicatedObject obj, DagVersion at)
     {
-        var meant = obj is GuardedObject { Authority: not null } or Model.Types.Set.ReplicatedSet { Authority: not null } && Random.Next(5) == 0 && Peek(Team.Capabilities) is { } capabilities
+        var meant = obj is GuardedObject { Authority: not null } or ReplicatedSet { Authority: not null } && Random.Next(5) == 0 && Peek(Team.Capabilities) is { } capabilities
             ? CapabilityPayloads.RefAdvance(Team.Capabilities, PlaceIn(capabilities.Log)) : Operations.Next(obj, at, Random, Key);
         bool isSignedLast = Random.Next(4) > 0;
         if (isSignedLast && Misspelling.Of(meant, Random, Other) is Literal.Map wrong) meant = wrong;

@@ -1,12 +1,8 @@
-using Hhs.Model.Dag;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Packing;
-using Hhs.Model.States;
 using Hhs.Model.Tests;
-using Hhs.Model.Types;
-using Hhs.Protocols.Parts;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 

@@ -1,6 +1,5 @@
 using Hhs.Model.Hashing;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 

@@ -1,6 +1,6 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
-using Hhs.Model.Types.Attachments;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 

@@ -1,10 +1,7 @@
 using Hhs.Actors.Mesh;
-using Hhs.Model.Dag;
-using Hhs.Peer.Sessions;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Pool;
+using Hhs.Loop;
+using Hhs.Protocols;
 using Hhs.Protocols.Tests.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 

@@ -1,4 +1,3 @@
-using Hhs.Model.Dag;
 using Hhs.Model.Json;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;

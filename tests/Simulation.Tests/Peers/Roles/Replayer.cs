@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-
 namespace Hhs.Simulation.Tests.Peers.Roles;
 
 /// <summary>Appends what others have signed again: later, elsewhere, and in another object.</summary>

@@ -1,9 +1,9 @@
 using System.Text;
-using Hhs.Model.Dag;
+using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Record;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 

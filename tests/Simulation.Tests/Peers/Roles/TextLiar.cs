@@ -3,10 +3,8 @@ using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
-using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Set;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 

@@ -1,6 +1,6 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Protocols.Wire;
+using Hhs.Protocols;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 

@@ -1,6 +1,4 @@
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 
 namespace Hhs.Simulation.Tests.Peers.Roles;
 

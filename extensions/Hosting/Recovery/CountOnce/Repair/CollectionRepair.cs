@@ -1,7 +1,8 @@
-using Hhs.Actors.Replay;
+using Hhs.Login;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

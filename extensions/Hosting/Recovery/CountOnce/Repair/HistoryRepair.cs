@@ -1,4 +1,4 @@
-using Hhs.Actors.Replay;
+using Hhs.Login;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
+using Hhs.Login;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
 

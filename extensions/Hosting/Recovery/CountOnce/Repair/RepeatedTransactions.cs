@@ -1,4 +1,4 @@
-using Hhs.Actors.Replay;
+using Hhs.Login;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Record;

@@ -1,5 +1,5 @@
-using Hhs.Actors.Objects;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,5 +1,6 @@
-using Hhs.Actors.Replay;
+using Hhs.Login;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

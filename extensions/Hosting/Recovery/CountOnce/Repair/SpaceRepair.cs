@@ -1,7 +1,7 @@
-using Hhs.Actors.Replay;
-using Hhs.Actors.Spaces;
+using Hhs.Login;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Hosting;
 

@@ -1,8 +1,8 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Peer.Objects;
+using Hhs.Loop;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The stored refusals of each unfinished <see cref="WindowedReplay"/>. They name the original entries, which are still in the stored log.</summary>
 /// <remarks>With them, a device that has stopped during the replay writes the same entries again that the server has saved.</remarks>

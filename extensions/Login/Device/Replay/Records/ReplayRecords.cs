@@ -2,9 +2,9 @@ using System.Text;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>The stored results of one collection's replays: the refused writes, and the entries that were repeated with a new key.</summary>
 /// <remarks>Each replay adds settings of its own, so its cost does not grow with the earlier ones. The caller commits them with the new log.</remarks>

@@ -1,9 +1,9 @@
 using System.Text;
-using Hhs.Actors.Journal;
+using Hhs.Loop;
 using Hhs.Model.Types.Authority;
-using Hhs.Peer.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Login;
 
 /// <summary>
 /// Finds the voided writes of a collection. A write of another device is voided if it first took effect on this device, and is now ignored.

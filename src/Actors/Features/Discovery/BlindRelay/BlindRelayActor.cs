@@ -1,11 +1,10 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
+using Hhs.Protocols;
 using Hhs.Protocols.Doors;
-using Hhs.Protocols.Handshake;
 
-namespace Hhs.Actors.BlindRelay;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Server side of a blind relay, which forwards connections to nodes that cannot be dialled directly.

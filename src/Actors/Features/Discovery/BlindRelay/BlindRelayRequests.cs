@@ -1,9 +1,10 @@
 using System.Net.WebSockets;
 using Akka.Actor;
 using Hhs.Actors.Transport;
+using Hhs.Protocols;
 using Hhs.Protocols.Doors;
 
-namespace Hhs.Actors.BlindRelay;
+namespace Hhs.Actors;
 
 /// <summary>Result of a peer's attempt to reach a node through a blind relay.</summary>
 internal closed record CallOutcome

@@ -1,6 +1,6 @@
 using Hhs.Actors.Mesh;
 
-namespace Hhs.Actors.BlindRelay;
+namespace Hhs.Actors;
 
 /// <summary>Published on the event stream when this node becomes reachable through a blind relay, and when registering at the relay fails.</summary>
 /// <param name="Relay">The relay's address.</param>

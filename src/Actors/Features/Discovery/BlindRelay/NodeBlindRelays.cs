@@ -1,11 +1,10 @@
 using Akka.Actor;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Relay;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Transport;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.BlindRelay;
+namespace Hhs.Actors;
 
 /// <summary>Connects blind relays to a node. The node can be one, and can be reached through others.</summary>
 internal sealed class NodeBlindRelays(NodeContext node)

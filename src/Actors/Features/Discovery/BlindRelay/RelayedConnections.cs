@@ -1,10 +1,8 @@
 using System.Diagnostics;
 using System.Net.WebSockets;
-using Hhs.Actors.Transport;
-using Hhs.Protocols.Bounds;
-using Hhs.Protocols.Doors;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.BlindRelay;
+namespace Hhs.Actors;
 
 /// <summary>Forwarder of a blind relay. Copies messages between two WebSockets without inspecting or changing them.</summary>
 /// <remarks>It reads from one side only as fast as the other side accepts data. At the bandwidth limit, the connections share the bandwidth fairly.</remarks>

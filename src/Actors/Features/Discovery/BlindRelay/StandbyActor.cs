@@ -2,10 +2,9 @@ using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Transport;
-using Hhs.Protocols.Doors;
-using Hhs.Protocols.Handshake;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.BlindRelay;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Keeps a connection open from this node to a blind relay, so that peers can reach the node through the relay.

@@ -1,10 +1,7 @@
 using Akka.Actor;
-using Hhs.Actors.Telemetry;
-using Hhs.Actors.Transport;
 using Hhs.Protocols;
-using Hhs.Protocols.Pool;
 
-namespace Hhs.Actors.BlindRelay;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Keeps this node connected to one blind relay, through which peers can reach the node.

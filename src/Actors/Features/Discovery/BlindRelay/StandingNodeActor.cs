@@ -1,9 +1,8 @@
 using Akka.Actor;
 using Hhs.Actors.Transport;
-using Hhs.Protocols.Doors;
-using Hhs.Protocols.Handshake;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.BlindRelay;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Relay-side actor for the connection of one node that waits for incoming calls at a blind relay. Authenticates the node, and notifies it when a peer calls.

@@ -1,7 +1,7 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.LocalDiscovery;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Stores the keys of the peers that synced each object, so that local discovery can recognize those peers later.

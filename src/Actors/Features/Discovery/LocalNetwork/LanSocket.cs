@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using Hhs.Protocols.LocalDiscovery;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.LocalDiscovery;
+namespace Hhs.Actors;
 
 /// <summary>
 /// UDP socket that broadcasts and receives announcements on this machine's local networks. Several nodes on one machine can share its port.

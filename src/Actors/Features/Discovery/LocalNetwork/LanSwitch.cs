@@ -1,4 +1,4 @@
-namespace Hhs.Actors.LocalDiscovery;
+namespace Hhs.Actors;
 
 /// <summary>The environment variable <c>HHS_LAN=off</c>, which disables local discovery regardless of settings and commands.</summary>
 internal static class LanSwitch

@@ -5,11 +5,10 @@ using Akka.Event;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
-using Hhs.Protocols.LocalDiscovery;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.LocalDiscovery;
+namespace Hhs.Actors;
 
 /// <summary>Finds peers on the local network. Broadcasts UDP announcements of this node, and reports nearby peers that are known to sync an object.</summary>
 /// <remarks>

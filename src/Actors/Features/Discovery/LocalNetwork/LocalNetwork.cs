@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 
-namespace Hhs.Actors.LocalDiscovery;
+namespace Hhs.Actors;
 
 /// <summary>A local network that this machine is in, derived from one of the machine's addresses.</summary>
 /// <param name="LocalAddress">This machine's address in the network.</param>

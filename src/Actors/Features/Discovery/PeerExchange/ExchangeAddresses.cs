@@ -1,8 +1,7 @@
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Transport;
-using Hhs.Protocols.PeerExchange;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.PeerExchange;
+namespace Hhs.Actors;
 
 /// <summary>Computes the addresses that this node shares through peer exchange.</summary>
 internal static class ExchangeAddresses

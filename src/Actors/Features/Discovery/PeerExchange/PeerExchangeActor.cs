@@ -2,16 +2,12 @@ using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
-using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Actors.Telemetry;
-using Hhs.Actors.Transport;
 using Hhs.Protocols;
-using Hhs.Protocols.PeerExchange;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.PeerExchange;
+namespace Hhs.Actors;
 
 /// <summary>Peer exchange. Introduces peers that sync the same objects to each other, and dials the peers that were introduced to this node.</summary>
 /// <remarks>The <see cref="Introducer"/> makes the decisions. Source: docs/protocol/peer-exchange.md.</remarks>

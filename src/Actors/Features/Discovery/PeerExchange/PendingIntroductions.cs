@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Hhs.Protocols;
 
-namespace Hhs.Actors.PeerExchange;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Lets callers wait until newly dialled peers have sent their first introductions (the keys and addresses of peers to connect to).

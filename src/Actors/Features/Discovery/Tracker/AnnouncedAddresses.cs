@@ -1,8 +1,7 @@
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Transport;
-using Hhs.Protocols.Tracker;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Tracker;
+namespace Hhs.Actors;
 
 /// <summary>Computes the addresses that a node announces to trackers.</summary>
 internal static class AnnouncedAddresses

@@ -1,7 +1,7 @@
 using Akka.Actor;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Tracker;
 
-namespace Hhs.Actors.Tracker;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Periodically reports this node's addresses and trackers to the <see cref="AnnouncerActor"/>, which may run on another node of the cluster.

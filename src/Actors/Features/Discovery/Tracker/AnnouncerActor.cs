@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Hhs.Actors.Discovery;
-using Hhs.Actors.Telemetry;
-using Hhs.Protocols.Tracker;
+using Hhs.Actors.Tracker;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Tracker;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Cluster singleton that announces all nodes of the cluster as one peer. Each tracker receives one announcement with the addresses of all running nodes.

@@ -1,6 +1,4 @@
-using Hhs.Actors.Singletons;
-
-namespace Hhs.Actors.Tracker;
+namespace Hhs.Actors;
 
 /// <summary>Messages to the <see cref="AnnouncerActor"/> from the nodes that it announces as one peer.</summary>
 internal static class AnnouncerProtocol

@@ -1,13 +1,11 @@
 using Akka.Actor;
 using Hhs.Actors.Discovery;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
-using Hhs.Actors.Singletons;
-using Hhs.Protocols.Tracker;
+using Hhs.Actors.Tracker;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Tracker;
+namespace Hhs.Actors;
 
 /// <summary>Connects a node to its trackers. Create it when the node listens, because trackers need the node's addresses.</summary>
 internal sealed class NodeTrackers(NodeContext node, IActorRef discovery, IReadOnlyList<PeerAddress> blindRelayAddresses)

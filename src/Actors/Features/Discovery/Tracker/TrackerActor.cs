@@ -1,12 +1,10 @@
 using Akka.Actor;
 using Akka.Event;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Tracker;
 using Hhs.Actors.Transport;
-using Hhs.Protocols.Channel;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Tracker;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Tracker;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Tracker server. Records which peers have announced which topics, and answers queries for them. It sees ids and addresses, but no content.

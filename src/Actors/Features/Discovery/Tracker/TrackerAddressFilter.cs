@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Hhs.Actors.Tracker;
+namespace Hhs.Actors;
 
 /// <summary>Filter that decides which addresses from a tracker may be dialled. It prevents server-side request forgery.</summary>
 /// <remarks>

@@ -3,12 +3,12 @@ using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Telemetry;
+using Hhs.Actors.Tracker;
 using Hhs.Actors.Transport;
-using Hhs.Protocols.Handshake;
+using Hhs.Protocols;
 using Hhs.Protocols.Tracker;
 
-namespace Hhs.Actors.Tracker;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Client of one tracker. Announces the objects that the node syncs, withdraws those that it no longer syncs, and queries the tracker for peers.

@@ -1,11 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
-using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Tracker;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Tracker;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Serves one client of a tracker: performs the handshake, answers one request, and closes. A protocol violation closes only this connection.

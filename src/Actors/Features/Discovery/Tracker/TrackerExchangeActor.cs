@@ -1,9 +1,7 @@
 using Akka.Actor;
-using Hhs.Actors.Transport;
-using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Tracker;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Tracker;
+namespace Hhs.Actors;
 
 /// <summary>Sends one request to a tracker over a new connection: dials, performs the handshake, sends the request, reads the response, and closes.</summary>
 internal sealed class TrackerExchangeActor : SecureLinkActor

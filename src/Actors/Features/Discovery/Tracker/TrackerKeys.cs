@@ -1,7 +1,9 @@
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Tracker;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Tracker;
+namespace Hhs.Actors;
 
 /// <summary>
 /// Holds the key that a tracker must prove. If the tracker's address names a key, that key is expected.

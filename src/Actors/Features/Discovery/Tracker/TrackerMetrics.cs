@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
+using Hhs.Actors.Telemetry;
 
-namespace Hhs.Actors.Telemetry;
+namespace Hhs.Actors;
 
 /// <summary>Metrics of a tracker, and of the clients of trackers.</summary>
 internal static class TrackerMetrics

@@ -1,6 +1,7 @@
 using Akka.Actor;
+using Hhs.Actors.Tracker;
 
-namespace Hhs.Actors.Tracker;
+namespace Hhs.Actors;
 
 /// <summary>Messages and events of trackers and tracker clients. Clients also handle the messages of <see cref="Discovery.DiscoveryProtocol"/>.</summary>
 internal static class TrackerProtocol

@@ -1,9 +1,11 @@
 using System.Globalization;
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Protocols.Tracker;
+using Hhs.Protocols;
+using Hhs.Replicas;
+using Hhs.Sqlite;
 
-namespace Hhs.Actors.Tracker;
+namespace Hhs.Actors;
 
 /// <summary>Saves a tracker's announcements to disk, so that objects can still be found right after a restart.</summary>
 /// <remarks>

@@ -1,13 +1,10 @@
 using Akka.Actor;
-using Hhs.Actors.BlindRelay;
-using Hhs.Actors.LocalDiscovery;
+using Hhs.Actors.Discovery;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.PeerExchange;
-using Hhs.Actors.Settings;
-using Hhs.Actors.Tracker;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Discovery;
+namespace Hhs.Actors;
 
 /// <summary>Connects peer discovery to a node, with its sources of peers: trackers, the local network and peer exchange.</summary>
 internal sealed class NodeDiscovery(NodeContext node, NodeBlindRelays blindRelays)

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>The operator's requests to a members-only relay. Such a relay is no cluster, so they stay in their process.</summary>
 internal static class AdmissionProtocol

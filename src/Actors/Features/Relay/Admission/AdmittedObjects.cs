@@ -1,7 +1,8 @@
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>The stored list of the objects that the operator of a members-only relay has admitted.</summary>
 /// <remarks>

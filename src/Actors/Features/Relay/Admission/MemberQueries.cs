@@ -1,6 +1,7 @@
 using Hhs.Actors.Objects;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>Asks a relay's admitted objects for their members, a few at a time, and keeps the latest results.</summary>
 /// <param name="send">Sends a query to an object, and passes the result to <see cref="OnAnswered"/>.</param>

@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
+using Hhs.Protocols;
 using Hhs.Protocols.Relay;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>Decides what a members-only relay stores: the admitted objects, and the attachments and a few small objects of their members.</summary>
 /// <remarks>

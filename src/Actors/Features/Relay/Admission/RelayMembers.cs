@@ -1,7 +1,6 @@
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>Immutable table of the people and devices that belong to a relay's admitted objects.</summary>
 internal sealed class RelayMembers

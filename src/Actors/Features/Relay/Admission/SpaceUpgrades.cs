@@ -1,7 +1,6 @@
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>Lets the owner of an admitted space bring its group, and finds the spaces that a group has replaced.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>Encrypts a push message for a browser, as one record of <c>aes128gcm</c>. Source: RFC 8291, and RFC 8188 for the header.</summary>
 internal static class PushCipher

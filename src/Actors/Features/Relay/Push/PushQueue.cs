@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>Bounds the requests to one listed push service, so that a hanging one delays no other. Thread-safe.</summary>
 /// <remarks>Each host has a lower bound of its own, because a member can name a silent host among a service's subdomains.</remarks>

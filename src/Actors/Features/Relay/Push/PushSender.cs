@@ -2,9 +2,10 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
-using Hhs.Actors.Objects;
+using Hhs.Actors.Relay;
+using Hhs.Replicas;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>Posts a relay's push messages to the listed services. All work runs on the thread pool, and all of it is bounded.</summary>
 /// <remarks>Each message is the same short text, encrypted for the browser. Source: RFC 8030, and docs/peer-to-peer/notifications.md.</remarks>

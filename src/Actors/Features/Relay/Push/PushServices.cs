@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>The list of push services. Members choose the endpoints, so this list alone keeps the relay from posting to other servers.</summary>
 internal sealed class PushServices(IReadOnlyList<string> entries)

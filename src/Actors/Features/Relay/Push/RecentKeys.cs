@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>Lets each key pass once within a time. Thread-safe.</summary>
 /// <param name="window">That time.</param>

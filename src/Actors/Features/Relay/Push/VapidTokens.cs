@@ -1,9 +1,8 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Relay;
+namespace Hhs.Actors;
 
 /// <summary>Signs the tokens by which a push service knows the relay. Thread-safe. Source: RFC 8292.</summary>
 /// <remarks>The key follows from the node's identity. So it outlasts restarts and restores, and all nodes of a cluster have it.</remarks>

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>An immutable snapshot of an object at one version, with the Merkle trees that prove its contents.</summary>
 /// <remarks>

@@ -1,8 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>
 /// A signed snapshot: its author's statement that an object has a given root hash at a given version. Every instance has a valid signature.

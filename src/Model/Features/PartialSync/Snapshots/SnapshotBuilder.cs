@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>Builds an object's snapshot in small steps, so that millions of items do not block other work.</summary>
 /// <remarks>The log may grow between steps, because new entries do not change the contents of an existing version.</remarks>

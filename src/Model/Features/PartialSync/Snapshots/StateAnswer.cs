@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>
 /// Writes and verifies the response to a request for a snapshot range. The response has a proof of the collection's root, followed by a proof of the items.

@@ -1,6 +1,4 @@
-using Hhs.Model.Packing;
-
-namespace Hhs.Model.States;
+namespace Hhs.Model;
 
 /// <summary>
 /// Writes and applies an incremental response for a snapshot range, which contains only the items that may have changed since an earlier snapshot.

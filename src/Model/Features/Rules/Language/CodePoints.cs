@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>Counts, sorts and searches well-formed strings by code point, in linear time and without Unicode tables.</summary>
 internal static class CodePoints

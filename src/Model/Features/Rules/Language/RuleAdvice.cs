@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>Tells an author who knows the rules of Firestore or InstantDB what to write here. Each text begins with a colon, or is null.</summary>
 internal static class RuleAdvice

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>Evaluates the rules of one transaction or amendment, and counts their steps.</summary>
 /// <remarks>

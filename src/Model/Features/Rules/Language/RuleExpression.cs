@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>A parsed expression: a first operand, and the operations that apply to it from left to right.</summary>
 /// <remarks>

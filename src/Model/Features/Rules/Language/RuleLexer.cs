@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 internal enum RuleTokenKind { End, Sign, Word, Constant }
 

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>A value that allows <c>[key]</c> and <c>in</c>.</summary>
 internal interface IRuleLookup

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>The operators that need the values of all their operands. The work of each is at most linear in the size that the evaluator has paid for.</summary>
 internal static class RuleOperators

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>Parses the frozen subset of CEL by recursive descent, and refuses the rest of CEL by name.</summary>
 /// <remarks>The set of accepted texts is part of the format, and never changes. Source: docs/reference/rules.md#the-language.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Types.Ruled;
+namespace Hhs.Model;
 
 /// <summary>The type of a value. A table is <c>old</c>, <c>new</c> or one of their maps, and allows only <c>[key]</c> and <c>in</c>.</summary>
 internal enum RuleKind { Null, Bool, Int, Double, String, List, Map, Table, Error }

@@ -1,4 +1,6 @@
-namespace Hhs.Model.Settling;
+using Hhs.Model.Settling;
+
+namespace Hhs.Model;
 
 /// <summary>
 /// The rules with which <c>Settler</c> puts a log's entries into a total order and applies them. The implementation defines what the entries mean.

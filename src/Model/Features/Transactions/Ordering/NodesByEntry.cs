@@ -1,4 +1,4 @@
-namespace Hhs.Model.Settling;
+namespace Hhs.Model;
 
 /// <summary>Finds the nodes of one order by their entries.</summary>
 /// <remarks>

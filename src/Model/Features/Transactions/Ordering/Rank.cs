@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Hhs.Model.Settling;
+namespace Hhs.Model;
 
 /// <summary>The priority that decides which of several concurrent entries comes first in the total order of a space. The lowest rank comes first.</summary>
 /// <remarks>

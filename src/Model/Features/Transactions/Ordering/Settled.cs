@@ -1,4 +1,6 @@
-namespace Hhs.Model.Settling;
+using Hhs.Model.Settling;
+
+namespace Hhs.Model;
 
 /// <summary>
 /// A node in the linked list that holds a log's entries in their total order: one entry with its position and outcome.

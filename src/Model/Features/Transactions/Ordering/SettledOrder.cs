@@ -1,4 +1,4 @@
-namespace Hhs.Model.Settling;
+namespace Hhs.Model;
 
 /// <summary>Topological sort of entries, ties broken by rank (Kahn's algorithm with a priority queue).</summary>
 /// <remarks>Source: docs/protocol/spaces.md#the-settled-order.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Settling;
+namespace Hhs.Model;
 
 /// <summary>Settles a version of a log: puts its entries into one total order, and decides for each whether it is applied or rolled back.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Model.Settling;
+namespace Hhs.Model;
 
 /// <summary>Decides which nodes of a <see cref="Settler{TState}"/> keep their states. Any other state is replayed from an earlier one.</summary>
 /// <remarks>The first node, recent nodes, checkpoints and the furthest seal have states.</remarks>

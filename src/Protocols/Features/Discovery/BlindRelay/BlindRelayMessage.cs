@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Unicode;
 
-namespace Hhs.Protocols.Doors;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// A control message between a node and a blind relay. The relay forwards encrypted connections (calls) to the nodes that have registered with it.

@@ -1,6 +1,6 @@
-using Hhs.Protocols.Tracker;
+using Hhs.Protocols.Doors;
 
-namespace Hhs.Protocols.Doors;
+namespace Hhs.Protocols;
 
 /// <summary>The reason why a blind relay refuses a call. The values are HTTP status codes.</summary>
 internal enum CallRefusal

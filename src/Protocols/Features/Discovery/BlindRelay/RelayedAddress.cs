@@ -1,6 +1,6 @@
 using System.Buffers.Text;
 
-namespace Hhs.Protocols.Doors;
+namespace Hhs.Protocols;
 
 /// <summary>Builds and recognizes doors, which are addresses at a blind relay that lead to a node: <c>wss://relay.example/to/DOOR</c>.</summary>
 /// <remarks>

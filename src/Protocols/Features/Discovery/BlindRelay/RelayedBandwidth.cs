@@ -1,6 +1,4 @@
-using Hhs.Protocols.Bounds;
-
-namespace Hhs.Protocols.Doors;
+namespace Hhs.Protocols;
 
 /// <summary>Bandwidth limiter of a blind relay, which gives every connection an equal share.</summary>
 /// <remarks>A connection is delayed only if it exceeds its own share while the total also exceeds the limit.</remarks>

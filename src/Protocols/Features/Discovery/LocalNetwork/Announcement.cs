@@ -3,7 +3,7 @@ using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Protocols.Swarm;
 
-namespace Hhs.Protocols.LocalDiscovery;
+namespace Hhs.Protocols;
 
 /// <summary>The message with which a node announces itself on the local network. Only nodes that know its key id can identify the sender.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.LocalDiscovery;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// Schedules a node's announcements on the local network.

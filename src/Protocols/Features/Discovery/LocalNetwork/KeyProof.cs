@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace Hhs.Protocols.LocalDiscovery;
+namespace Hhs.Protocols;
 
 /// <summary>An HMAC that proves knowledge of a key id without revealing the key id.</summary>
 internal static class KeyProof

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.LocalDiscovery;
+namespace Hhs.Protocols;
 
 /// <summary>Least-recently-used cache of the keys that local discovery recognizes, each with the objects that it syncs.</summary>
 /// <param name="max">The maximum number of keys.</param>

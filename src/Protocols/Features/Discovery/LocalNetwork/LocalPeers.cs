@@ -1,6 +1,6 @@
 using Hhs.Protocols.Swarm;
 
-namespace Hhs.Protocols.LocalDiscovery;
+namespace Hhs.Protocols;
 
 /// <summary>Table of the nodes that have announced themselves on the local network, with their key ids if this node knows them.</summary>
 /// <remarks>

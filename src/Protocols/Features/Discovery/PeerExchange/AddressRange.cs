@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.PeerExchange;
+namespace Hhs.Protocols;
 
 /// <summary>A range of IP addresses with a common prefix (a CIDR block), such as a network that this machine is in.</summary>
 /// <param name="Address">Any address in the range: 4 bytes for IPv4, or 16 for IPv6.</param>

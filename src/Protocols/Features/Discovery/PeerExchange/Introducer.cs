@@ -1,8 +1,6 @@
-using Hhs.Protocols.Bounds;
 using Hhs.Protocols.Swarm;
-using Hhs.Protocols.Tracker;
 
-namespace Hhs.Protocols.PeerExchange;
+namespace Hhs.Protocols;
 
 /// <summary>A request to dial a member (another peer that syncs the same object), at an address learned through peer exchange.</summary>
 /// <param name="Object">The object to sync.</param>

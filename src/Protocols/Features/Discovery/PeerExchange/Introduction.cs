@@ -1,8 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
-using Hhs.Protocols.Tracker;
 
-namespace Hhs.Protocols.PeerExchange;
+namespace Hhs.Protocols;
 
 /// <summary>A peer exchange message that describes one member: its key id, its addresses and the objects that it syncs.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Protocols.PeerExchange;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// Another peer that syncs some of this node's objects, with the reports of its addresses and objects.

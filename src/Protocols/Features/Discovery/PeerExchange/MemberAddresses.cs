@@ -1,6 +1,4 @@
-using Hhs.Protocols.Doors;
-
-namespace Hhs.Protocols.PeerExchange;
+namespace Hhs.Protocols;
 
 /// <summary>An address at which to dial another peer that syncs the same objects.</summary>
 /// <param name="Address">The address.</param>

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.PeerExchange;
+namespace Hhs.Protocols;
 
 /// <summary>Back-off for redialling disconnected peers. It applies while one of their objects has too few connected peers.</summary>
 /// <remarks>

@@ -1,8 +1,6 @@
 using System.Globalization;
-using Hhs.Protocols.Doors;
-using Hhs.Protocols.LocalDiscovery;
 
-namespace Hhs.Protocols.PeerExchange;
+namespace Hhs.Protocols;
 
 /// <summary>Safety rules for addresses in peer exchange: which addresses may be shared, and which reported addresses may be dialled.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Protocols.Swarm;
+using Hhs.Protocols.Swarm;
+
+namespace Hhs.Protocols;
 
 /// <summary>An action that a <c>TopicSwarm</c>, the state machine that finds peers for one object, asks its owner to perform.</summary>
 internal closed record SwarmEffect

@@ -1,4 +1,6 @@
-namespace Hhs.Protocols.Swarm;
+using Hhs.Protocols.Swarm;
+
+namespace Hhs.Protocols;
 
 /// <summary>An input to a <c>TopicSwarm</c>, the state machine that finds peers for one object (its topic).</summary>
 /// <param name="Now">The current time, measured from any fixed start. It must never decrease.</param>

@@ -1,4 +1,6 @@
-namespace Hhs.Protocols.Swarm;
+using Hhs.Protocols.Swarm;
+
+namespace Hhs.Protocols;
 
 /// <summary>
 /// State machine that keeps enough peers connected for one object (the topic). It dials candidate addresses with back-off, and asks discovery for more.

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Tracker;
+namespace Hhs.Protocols;
 
 /// <summary>Syntax checks for the addresses that trackers exchange, which have the form <c>scheme://rest</c>.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Protocols.Tracker;
+namespace Hhs.Protocols;
 
 /// <summary>Groups a tracker's announcements by their source IP network, so that the networks get fair shares of the limited capacity.</summary>
 /// <remarks>

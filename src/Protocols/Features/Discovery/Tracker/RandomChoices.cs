@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 
-namespace Hhs.Protocols.Tracker;
+namespace Hhs.Protocols;
 
 /// <summary>Random numbers, shuffles and draws, based on a source of random bytes.</summary>
 internal sealed class RandomChoices(IRandomSource random)

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Tracker;
+namespace Hhs.Protocols;
 
 /// <summary>Limits on the messages between a tracker and its clients.</summary>
 /// <remarks>

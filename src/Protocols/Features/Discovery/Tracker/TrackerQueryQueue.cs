@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Tracker;
+namespace Hhs.Protocols;
 
 /// <summary>First-in, first-out queue of the topics to look up at a tracker. Each topic is queued at most once.</summary>
 internal sealed class TrackerQueryQueue

@@ -1,4 +1,6 @@
-namespace Hhs.Protocols.Tracker;
+using Hhs.Protocols.Tracker;
+
+namespace Hhs.Protocols;
 
 /// <summary>The client that sent a request to a tracker.</summary>
 /// <param name="KeyId">The key id that the client proved in the handshake.</param>

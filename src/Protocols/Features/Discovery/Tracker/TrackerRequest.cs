@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Protocols.Tracker;
+namespace Hhs.Protocols;
 
 /// <summary>A request to a tracker (a server for finding peers), sent as one UTF-8 JSON object over the secure channel.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
 
-namespace Hhs.Protocols.Tracker;
+namespace Hhs.Protocols;
 
 /// <summary>Parser of tracker requests. Any invalid part makes the whole request invalid.</summary>
 internal ref struct TrackerRequestReader

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Protocols.Tracker;
+namespace Hhs.Protocols;
 
 /// <summary>A tracker's response to a request. It is the last message that the tracker sends on a connection.</summary>
 /// <remarks>The encoding is the same as for <see cref="TrackerRequest"/>. Source: docs/protocol/trackers.md.</remarks>

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Hhs.Protocols.Tracker;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// Parser of tracker responses. An invalid peer or address is skipped, and the rest of the response is still used.

@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Hhs.Protocols.Bounds;
 using Hhs.Protocols.Swarm;
+using Hhs.Protocols.Tracker;
 
-namespace Hhs.Protocols.Tracker;
+namespace Hhs.Protocols;
 
 /// <summary>
 /// State machine of a tracker client. It announces this node's topics (object ids), renews and withdraws the announcements, and looks up peers.

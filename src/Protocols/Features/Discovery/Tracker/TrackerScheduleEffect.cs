@@ -1,6 +1,6 @@
 using Hhs.Protocols.Swarm;
 
-namespace Hhs.Protocols.Tracker;
+namespace Hhs.Protocols;
 
 /// <summary>An action that a <see cref="TrackerSchedule"/> asks its driver to perform.</summary>
 internal closed record TrackerScheduleEffect

@@ -1,4 +1,4 @@
-namespace Hhs.Protocols.Tracker;
+namespace Hhs.Protocols;
 
 /// <summary>An event that drives a <see cref="TrackerSchedule"/>.</summary>
 /// <param name="Now">The current time, measured from any fixed start. It must never decrease.</param>

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Hhs.Protocols.Tracker;
+namespace Hhs.Protocols;
 
 /// <summary>JSON writer for tracker requests and responses. It matches the TypeScript version's output: no white space, and the same field order.</summary>
 internal static class TrackerWriter

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Read-only, seekable view of a stream in which some ranges are replaced. It reads only asynchronously, and does not own the stream.</summary>
 internal sealed class EditedStream : Stream

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Reduces an EXIF block to its orientation. Source: TIFF 6.0 (1992), section 2.</summary>
 internal static class ExifOrientation

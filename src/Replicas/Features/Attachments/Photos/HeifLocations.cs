@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>A range of a HEIC or AVIF file that holds an item, or a part of one.</summary>
 internal sealed record HeifExtent(long Item, long Start, long End);

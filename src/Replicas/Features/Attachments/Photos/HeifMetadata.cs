@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Finds the metadata of a HEIC or AVIF file: its EXIF and XMP items, the boxes that a viewer does not need, and an appended video.</summary>
 /// <remarks>The file refers to its pictures by offset, so metadata before them is overwritten and not removed. Source: ISO/IEC 14496-12 (2015).</remarks>

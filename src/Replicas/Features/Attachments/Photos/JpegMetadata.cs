@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Finds the metadata of a JPEG: its application segments, its comments, and everything after its first picture.</summary>
 /// <remarks>Like a decoder, it skips stray bytes between segments. Source: ITU-T T.81 (1992), annex B.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Replaces the bytes from <c>Start</c> up to <c>End</c> by <c>NewLength</c> others: <c>Bytes</c>, and then <c>Padding</c>.</summary>
 internal sealed record PhotoEdit(long Start, long End, ReadOnlyMemory<byte> Bytes, long NewLength, byte Padding = 0);

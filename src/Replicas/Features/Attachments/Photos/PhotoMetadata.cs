@@ -1,6 +1,6 @@
 using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Removes the metadata of a JPEG, PNG, WebP, HEIC or AVIF file, without decoding its picture.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Reads parts of a seekable stream through a buffer. Offsets count from the position that the stream had at first.</summary>
 internal sealed class PhotoReader(Stream content, CancellationToken cancel)

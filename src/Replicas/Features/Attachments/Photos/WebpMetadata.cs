@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Finds the metadata of a WebP file: the chunks that a viewer does not need, and everything after the last chunk.</summary>
 /// <remarks>Source: RFC 9649, section 2.</remarks>

@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Allow-list check for attachments: a peer gets a file only if it may download an object that refers to the file.</summary>
 /// <remarks>

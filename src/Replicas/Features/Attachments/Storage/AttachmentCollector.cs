@@ -1,9 +1,8 @@
 using System.Collections.Concurrent;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Parts;
-using Hhs.Model.Types.Attachments;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Garbage collector for attachments that no object refers to. In case of doubt it deletes nothing, because the file may be the only copy.</summary>
 internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQueue queue, AttachmentRecords records,

@@ -1,8 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model.Types.Attachments;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Downloads missing attachments, three at a time. For each attachment, it tries one peer after another.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Kind of event that an attachment manager receives from another process. The numeric values are sent between the nodes of a cluster.</summary>
 internal enum AttachmentEvent

@@ -1,8 +1,6 @@
-using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Attachments;
+using Hhs.Actors.Attachments;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Queries for the attachments that objects refer to. Each query reads the objects again.</summary>
 internal sealed class AttachmentInventory(

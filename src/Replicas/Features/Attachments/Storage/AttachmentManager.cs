@@ -1,7 +1,8 @@
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Manager of a device's attachments. It downloads referenced attachments, offers stored ones to peers, and deletes unreferenced ones.</summary>
 /// <remarks>

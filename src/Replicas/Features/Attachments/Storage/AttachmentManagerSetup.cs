@@ -1,8 +1,8 @@
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
-using Hhs.Protocols.Mux;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Dependencies and options of an <see cref="AttachmentManager"/>. They hold everything that differs between a node and a web page.</summary>
 /// <param name="Journal">The store.</param>

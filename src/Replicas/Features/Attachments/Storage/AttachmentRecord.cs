@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Persistent bookkeeping for an attachment that is completely or partly stored on this device.

@@ -1,9 +1,7 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Attachments;
-using Hhs.Protocols.Session;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Access to the attachment records in a store. Records are not cached, because other processes may write them too.</summary>
 internal sealed class AttachmentRecords(IJournal journal)

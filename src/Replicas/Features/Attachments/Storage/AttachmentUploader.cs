@@ -1,9 +1,8 @@
 using Hhs.Actors.Audiences;
-using Hhs.Actors.Journal;
-using Hhs.Protocols.Session;
-using static Hhs.Actors.Objects.GroupAttachmentMessages;
+using Hhs.Protocols;
+using static Hhs.Replicas.GroupAttachmentMessages;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Offers attachments to peers for upload. It also reminds relays of files that are still referenced, so that the relays do not delete them.

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Thread-safe set that collects items until the consumer takes them all as one batch.</summary>
 /// <param name="capacity">The largest size of a batch. Further items are dropped.</param>

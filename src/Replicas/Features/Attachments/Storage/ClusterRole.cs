@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Role of an attachment manager: it either does the background work, or forwards its events to the manager that does.</summary>
 /// <remarks>

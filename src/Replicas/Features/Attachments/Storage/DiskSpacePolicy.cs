@@ -1,7 +1,6 @@
-using Hhs.Model.Types.Attachments;
-using Hhs.Protocols.Session;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Disk space policy: decides whether automatic downloads fit, and which attachments are evicted. It never evicts the only copy.</summary>
 /// <param name="setup">The manager's dependencies.</param>

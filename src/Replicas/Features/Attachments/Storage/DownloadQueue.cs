@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Download queue: the attachments that are missing on this device, and the order in which they are fetched.</summary>
 /// <param name="setup">The manager's dependencies.</param>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>One-shot timer. If it is set several times before it fires, the earliest time wins.</summary>
 internal sealed class EarliestTimer(SerialQueue queue, Action callback)

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The queries about attachments that only a group answers. Source: docs/protocol/groups.md#attachments.</summary>
 internal static class GroupAttachmentMessages

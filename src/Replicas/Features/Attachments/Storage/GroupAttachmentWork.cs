@@ -1,6 +1,6 @@
-using Hhs.Actors.Journal;
+using Hhs.Actors.Attachments;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Does the work that a group has left in its <see cref="GroupAttachmentNotes"/>. The group repeats its notice until a deletion is done.</summary>
 /// <param name="setup">The manager's dependencies.</param>

@@ -1,9 +1,6 @@
-using Hhs.Actors.Spaces;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Finds the attachments that a group needs now, or may need again.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using Hhs.Actors.Objects;
-using static Hhs.Actors.Objects.GroupAttachmentMessages;
+using static Hhs.Replicas.GroupAttachmentMessages;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Lets a group decide about the transfers of its attachments. Strangers must not learn their ids, and no erased one must return to a relay.</summary>
 /// <param name="setup">The manager's dependencies.</param>

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Finds attachment ids in a text, even if they are escaped for JSON, a URL or HTML.</summary>
 /// <remarks>

@@ -1,7 +1,6 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Checks whether deleting an object would lose changes or attachments that exist only on this device. Source: docs/server/erasing.md.</summary>
 internal static class LastCopy

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Attachments;
+using Hhs.Actors.Attachments;
+
+namespace Hhs.Replicas;
 
 /// <summary>Attachment that an object refers to, with its storage status.</summary>
 /// <param name="Attachment">The reference.</param>

@@ -1,6 +1,7 @@
-using Hhs.Protocols.Session;
+using Hhs.Actors.Attachments;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Finds attachments whose only copy is on this device, and which would be lost if an object or the whole store were deleted.</summary>
 internal sealed class LossChecks(

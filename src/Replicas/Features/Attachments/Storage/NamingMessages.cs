@@ -1,11 +1,7 @@
-using Hhs.Actors.Attachments;
-using Hhs.Actors.Spaces;
-using Hhs.Model.States;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Objects;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Messages that ask an object which attachments it refers to. Source: docs/data/attachments.md#automatic-downloads.</summary>
 internal static class NamingMessages

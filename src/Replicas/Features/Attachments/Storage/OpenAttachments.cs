@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Attachments;
+using Hhs.Actors.Attachments;
+
+namespace Hhs.Replicas;
 
 /// <summary>Tracker of the attachments that are being read, on this node or on another node of the cluster.</summary>
 /// <remarks>An open attachment is fetched before all others, whatever its size, and is not deleted.</remarks>

@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
-using Hhs.Protocols.Mux;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Handler of two kinds of peer events, which it processes in batches: a peer joins, or a peer requests an attachment.</summary>
 internal sealed class PeerEventHandler

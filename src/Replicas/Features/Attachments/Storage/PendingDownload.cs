@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Pending download of an attachment that is referenced or opened, but incomplete on this device.</summary>
 internal sealed class PendingDownload(ContentHash id, DownloadBatch batch)

@@ -1,8 +1,7 @@
-using Hhs.Model.Types.Attachments;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Session;
+using Hhs.Actors.Attachments;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Counter of the downloads and uploads that remain, for a caller that waits until everything is synced.</summary>
 internal sealed class PendingTransfers(

@@ -1,9 +1,7 @@
 using System.Text;
-using Hhs.Actors.Journal;
-using Hhs.Model.States;
-using Hhs.Model.Types.Record;
+using Hhs.Actors.Attachments;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Finder of attachment references in payloads and in the items of an object's state.</summary>
 /// <param name="searchedIds">

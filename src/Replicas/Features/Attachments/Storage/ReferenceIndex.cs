@@ -1,11 +1,8 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Parts;
-using Hhs.Actors.Private;
-using Hhs.Protocols.Session;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// In-memory index of the attachments that each object refers to.

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Attachments;
+using Hhs.Actors.Attachments;
+
+namespace Hhs.Replicas;
 
 /// <summary>Status of the copies that peers have of local attachments, for display to the user.</summary>
 /// <remarks>It relies on the peers' stored answers, which may be out of date. <see cref="LossChecks"/> asks the peers before data is dropped.</remarks>

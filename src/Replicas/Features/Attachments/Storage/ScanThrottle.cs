@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Throttle for a scan of the store. Its pauses keep the scan at about 1 % of the processor's time.</summary>
 /// <remarks>The pauses are computed from the number of items read, not from measured time, so they also work with the simulated clock of a test.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Cached result of the last scan of an object that may refer to attachments.</summary>
 internal sealed class ScannedObject(ContentHash id)

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>Serial work queue of the attachment manager. The manager's state is only accessed by work items, which run one at a time.</summary>
 /// <remarks>

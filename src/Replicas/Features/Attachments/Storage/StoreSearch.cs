@@ -1,12 +1,8 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Parts;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Text;
 
-namespace Hhs.Actors.Attachments;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Searches the whole store for objects that refer to attachments but lack the marker that makes scans read them.

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>An item in the cache of a map: its JSON text, and its fields in the record. A field's number is that of its tag in the log.</summary>
 internal sealed class CachedItem(string key)

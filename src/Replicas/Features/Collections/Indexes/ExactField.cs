@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>A <see cref="TypedField"/> of a type whose names are case-sensitive, so that a stored <c>By</c> is never read as <c>by</c>.</summary>
 internal sealed class ExactField(FieldStep[] steps, ValueKind kind, byte[][] listed, string zone) : TypedField(steps, kind, listed, zone, "exact ")

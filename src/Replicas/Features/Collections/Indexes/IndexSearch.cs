@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>One run of a query. It chooses the columns of the index that the query needs, and scans that index.</summary>
 /// <remarks>

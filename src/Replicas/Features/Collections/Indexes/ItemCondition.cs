@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The comparison operators of a condition. An ordering comparison holds only between values of the same kind, and never for null.</summary>
 internal enum ItemTest { Equal, NotEqual, Less, AtMost, Greater, AtLeast, In, StartsWith, ContainsIgnoringCase }

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// A property that a query filters or sorts by, read as JavaScript queries expect: its name is case-sensitive, and a missing property counts as null.

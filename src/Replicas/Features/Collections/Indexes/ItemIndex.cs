@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
-using Hhs.Model.Types.Ruled;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>An index of a map's items, sorted by some properties and then by key.</summary>
 /// <remarks>

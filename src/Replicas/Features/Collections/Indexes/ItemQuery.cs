@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>A query over the items of a map. It is plain data, because the map can live on another node.</summary>
 /// <param name="Where">The conditions, all of which must hold.</param>

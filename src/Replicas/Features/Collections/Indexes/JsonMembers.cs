@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Enumerates the members of a JSON object that <see cref="JsonText"/> wrote, without parsing them. Any other value has no members.</summary>
 /// <remarks>The text may continue after the object.</remarks>

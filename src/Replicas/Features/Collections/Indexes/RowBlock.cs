@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
-using Hhs.Model.Types.Ruled;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Adjacent rows of <see cref="SortedRows"/>. A row from a snapshot is only a number until it is first read.</summary>
 internal sealed class RowBlock(List<IndexRow?> rows, RowBlock.SavedRows? saved = null)

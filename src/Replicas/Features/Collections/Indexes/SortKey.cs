@@ -3,7 +3,7 @@ using System.Buffers.Text;
 using System.Runtime.CompilerServices;
 using System.Text;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>A buffer that encodes values as bytes with the same sort order, so that an index only compares bytes.</summary>
 /// <remarks>

@@ -1,9 +1,8 @@
 using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using Hhs.Model.Types.Ruled;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>An item in an index.</summary>
 /// <param name="sort">The item's values in the columns of the index, encoded by <see cref="SortKey"/>.</param>

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// A property that a query filters or sorts by. It reads from an item's JSON the value that deserializing into the app's .NET type would give.

@@ -5,7 +5,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The kinds of .NET types that an index can sort by. <see cref="Listed"/> means Booleans and enums, whose values can be enumerated.</summary>
 internal enum ValueKind { Text, Listed, Exact, Double, Single, DateTime, DateTimeOffset, DateOnly, TimeSpan, Guid }

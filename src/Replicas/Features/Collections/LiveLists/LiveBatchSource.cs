@@ -1,8 +1,9 @@
 using System.Runtime.CompilerServices;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Feeds a live list from the change batches of a map, list or log. After an interruption, it resumes from the version of the last batch.</summary>
 /// <param name="stored">The object that stores the collection. It is null for an app's own implementation, which is read from the start each time.</param>

@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Carries a collection's changes to a live list, until reading fails or ends.

@@ -1,6 +1,6 @@
 using System.Collections.ObjectModel;
 using System.ComponentModel;
-using Hhs.Actors.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Collections;
 

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Collections;
+using Hhs.Actors.Collections;
+
+namespace Hhs.Replicas;
 
 /// <summary>Keeps the items of a list in the list's order.</summary>
 internal sealed class LiveListSource<T>(IReplicatedList<T> list)

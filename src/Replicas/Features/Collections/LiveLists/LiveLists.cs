@@ -1,3 +1,5 @@
+using Hhs.Replicas;
+
 namespace Hhs.Actors.Collections;
 
 /// <summary>Extension methods that create a <see cref="LiveList{T}"/> for data binding. Items that cannot be deserialized are left out.</summary>

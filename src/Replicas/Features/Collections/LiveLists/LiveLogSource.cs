@@ -1,6 +1,7 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Keeps the items of a log in the log's order.</summary>
 internal sealed class LiveLogSource<T>(IReplicatedLog<T> log)

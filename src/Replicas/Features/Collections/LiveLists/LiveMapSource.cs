@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Collections;
+using Hhs.Actors.Collections;
+
+namespace Hhs.Replicas;
 
 /// <summary>Keeps the items of a map sorted by a value, and then by their keys. A change costs two binary searches.</summary>
 internal sealed class LiveMapSource<T, TValue>(IReplicatedMap<T> map, Func<T, TValue> orderBy, IComparer<TValue> comparer)

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Collections;
+using Hhs.Actors.Collections;
+
+namespace Hhs.Replicas;
 
 /// <summary>One change of the rows. <c>From</c> is -1 for an insertion, and <c>To</c> is -1 for a removal. Equal indexes change a row in place.</summary>
 internal readonly record struct LiveEdit<T>(int From, int To, LiveEntry<T> Entry);

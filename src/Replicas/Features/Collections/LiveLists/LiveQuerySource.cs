@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Node;
+using Hhs.Actors.Collections;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Feeds a live list with the latest result of a query.

@@ -1,7 +1,8 @@
 using System.Collections.ObjectModel;
 using System.Collections.Specialized;
+using Hhs.Actors.Collections;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The observable rows of a live list. This class applies updates on the UI thread, and decides which change events the view receives.</summary>
 internal sealed class LiveRows<T> : ObservableCollection<LiveItem<T>>

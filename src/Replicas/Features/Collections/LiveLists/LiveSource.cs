@@ -1,6 +1,4 @@
-using Hhs.Actors.Node;
-
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Reads a collection and its changes, off the UI thread, and keeps a live list's sorted items up to date.

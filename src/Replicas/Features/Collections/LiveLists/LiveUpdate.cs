@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Collections;
+using Hhs.Actors.Collections;
+
+namespace Hhs.Replicas;
 
 /// <summary>All changes that a view has not shown yet, merged into one batch.</summary>
 internal sealed class LiveUpdate<T>

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Closes the user's invitations to private objects when they expire.

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// The guest name and expiry time of an invitation that the user has created.

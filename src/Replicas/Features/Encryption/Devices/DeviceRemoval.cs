@@ -1,8 +1,6 @@
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Revokes a lost device in all private objects of a user. Afterwards it reads each object's members, to verify that the device has no access any more.

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The messages about a user's devices that only a group answers.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>A seal that a user's new device must find in a group's line before it reads. A former owner's old line lacks it.</summary>
 /// <remarks>Each device lists its pin in the home object. Source: docs/protocol/private.md#home.</remarks>

@@ -1,7 +1,6 @@
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// A user's devices, as recorded in the home object.

@@ -1,9 +1,8 @@
 using System.Diagnostics;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
-using Hhs.Protocols.Invitation;
+using Hhs.Actors.Node;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Fetches the user's private objects from peers, and gives them their local names.

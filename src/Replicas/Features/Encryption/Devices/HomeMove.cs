@@ -1,6 +1,6 @@
-using Hhs.Actors.Objects;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Records that an object was replaced by a copy after a change of the recovery phrase.

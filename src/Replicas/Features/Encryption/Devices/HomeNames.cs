@@ -1,6 +1,7 @@
 using System.Globalization;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Names that the user gives to other people and to devices. They are stored in the home object, a private record that only the user's devices can read.

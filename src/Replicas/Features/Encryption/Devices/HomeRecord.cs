@@ -1,6 +1,6 @@
-using Hhs.Actors.Objects;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Snapshot of a user's home object, the private record that lists the user's objects, devices and names.</summary>
 /// <remarks>

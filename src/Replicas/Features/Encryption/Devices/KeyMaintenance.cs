@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Background maintenance of all private objects, including those that are not loaded.

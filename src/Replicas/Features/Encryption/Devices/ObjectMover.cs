@@ -1,8 +1,6 @@
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Replaces private objects with copies after a change of the recovery phrase. The new phrase owns the copies, and the old phrase cannot decrypt them.

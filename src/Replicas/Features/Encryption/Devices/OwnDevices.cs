@@ -1,9 +1,7 @@
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Management of a user's devices: listing them, naming them, and adding this device with a recovery phrase.</summary>
 /// <param name="host">The node or browser tab.</param>

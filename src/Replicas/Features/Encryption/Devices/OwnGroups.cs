@@ -1,7 +1,6 @@
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Adds this device to one of the user's groups, or removes a lost one. In a group, either counts only once it is sealed.</summary>
 /// <param name="host">The node or browser tab.</param>

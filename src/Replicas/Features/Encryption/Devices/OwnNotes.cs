@@ -1,8 +1,6 @@
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>The user's private data about members and invitations: names for people, expiry times of invitations, and revoked devices.</summary>
 /// <remarks>Source: docs/peer-to-peer/sharing.md#adding-and-removing-members.</remarks>

@@ -1,6 +1,6 @@
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>An unfinished change of the recovery phrase. It is stored on this device until it is done, so that the change can resume after a crash.</summary>
 /// <param name="Person">The user key id of the new phrase.</param>

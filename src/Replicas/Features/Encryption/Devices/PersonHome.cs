@@ -1,12 +1,10 @@
 using System.Diagnostics;
 using System.Text;
-using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
+using Hhs.Actors.Node;
 using Hhs.Model.Types.Record;
 using Hhs.Protocols.Sync;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// The user's home object: a private record that lists the user's private objects. The recovery phrase alone is enough to find and decrypt it.

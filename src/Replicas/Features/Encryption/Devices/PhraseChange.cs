@@ -1,8 +1,7 @@
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Switches the user to a new recovery phrase, and gives that phrase access to all objects.

@@ -1,8 +1,7 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Revokes a device in one object, in an entry that the recovery phrase signs. Only such an entry voids the device's back-dated changes.</summary>
 /// <remarks>

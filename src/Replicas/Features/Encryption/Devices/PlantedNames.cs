@@ -1,9 +1,7 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Repairs the names that an earlier release took from a stranger, whom a stolen device had added to the home object.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Background task that keeps the home object up to date while a node or browser tab runs.</summary>
 /// <remarks>It runs soon after a local change, and periodically to process changes from other devices.</remarks>

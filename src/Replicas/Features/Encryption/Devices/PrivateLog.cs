@@ -1,7 +1,6 @@
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// The unencrypted part of a private object's log, which every peer can read: the owners, the device certificates (cards), the device

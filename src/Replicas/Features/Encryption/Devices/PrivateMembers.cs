@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Settings;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Node;
 

@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Sealed;
-
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// A signed proof that two keys belong to one device: its node key, and a key that it uses in private objects. Revoking either key then revokes both.

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Private;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Creates private objects that this device's user owns together with others. Source: docs/peer-to-peer/sharing.md#several-owners.</summary>
 /// <param name="host">The device.</param>

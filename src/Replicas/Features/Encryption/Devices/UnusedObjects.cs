@@ -1,12 +1,8 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Groups;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Finds the empty private objects that an app created on a new device before the user entered a recovery phrase, and replaces them with that user's objects.

@@ -1,4 +1,4 @@
-using Hhs.Actors.Private;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Node;
 

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Signal that wakes background work. The work waits for the signal instead of a timer, so an idle app uses no processor time.</summary>
 internal sealed class WakeUp

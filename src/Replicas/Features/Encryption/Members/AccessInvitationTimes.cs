@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// The expiry times of invitations, stored on the device that created the invitations.

@@ -1,6 +1,4 @@
-using Hhs.Actors.Private;
-
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// The decisions that a manager's device makes by itself: it removes members who leave, grants requests to write, and closes spent invitations.

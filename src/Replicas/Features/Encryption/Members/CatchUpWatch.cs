@@ -1,6 +1,6 @@
 using Hhs.Protocols.Sync;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Tracks whether an object's log has caught up with its peers, by polling the progress of the sync.</summary>
 /// <remarks>The result stays valid for a short time, because a guest often disconnects right after the upload of her join.</remarks>

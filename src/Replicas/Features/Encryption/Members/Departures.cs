@@ -1,7 +1,4 @@
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
-
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Requests of members to leave a private object. Only managers can take rights, so a manager's device carries each request out.</summary>
 /// <remarks>

@@ -1,10 +1,8 @@
-using Hhs.Actors.Private;
+using Hhs.Actors.Objects;
 using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Encrypts the writes to a private object, and decrypts it for queries. <see cref="LocalObject"/> delegates to this class.</summary>
 /// <remarks>

@@ -1,7 +1,4 @@
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
-
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Command that revokes a device of a former member. Otherwise the device would get keys as soon as a manager adds her again.</summary>
 /// <remarks>Only members can write, so the entry is based on a version in which she was one. Source: docs/protocol/private.md#home.</remarks>

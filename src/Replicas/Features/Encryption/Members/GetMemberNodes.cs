@@ -1,6 +1,6 @@
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>A relay's query for the members of a private object or group, with the keys by which their devices connect.</summary>
 /// <param name="Previous">The last response, if any. The same instance is repeated while the members are the same, so ordinary writes cause no search.</param>

@@ -1,6 +1,6 @@
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>A relay's query for the devices whose quota a private object may count against, instead of a key that is no member.</summary>
 /// <remarks>

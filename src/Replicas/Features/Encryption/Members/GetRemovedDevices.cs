@@ -1,6 +1,6 @@
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>A relay's query for the devices that have lost their access to a private object. The response is a <see cref="Result"/>.</summary>
 /// <remarks>Only devices that have joined or written are listed, because a manager can add and remove anybody's card without asking.</remarks>

@@ -1,7 +1,4 @@
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
-
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Finds the members and invitations that a stolen device has left in a home object, which is only for the devices of its owner.</summary>
 /// <remarks>They are removed once a device is revoked. Until then, the thief could add them again. Source: docs/protocol/private.md#home.</remarks>

@@ -1,6 +1,6 @@
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>This device's information about members and invitations that is not in an object's own log.</summary>
 internal interface IOwnNotes

@@ -1,9 +1,7 @@
-using Hhs.Actors.Attachments;
-using Hhs.Actors.LocalDevice;
-using Hhs.Actors.Objects;
-using Hhs.Protocols.Invitation;
+using Hhs.Actors.Node;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Waits until a peer that a new invitation names has all that a guest needs: the object, its permissions and its attachments.</summary>
 /// <remarks>The app may close as soon as it has the invitation, for example when the user switches to a messenger.</remarks>

@@ -1,10 +1,8 @@
-using Hhs.Actors.LocalDevice;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Sync;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>One attempt to become a member of a private object by an access invitation.</summary>
 /// <remarks>

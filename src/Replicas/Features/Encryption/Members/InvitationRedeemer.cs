@@ -2,13 +2,9 @@ using System.Collections.Concurrent;
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Groups;
-using Hhs.Model.Types.Sealed;
-using Hhs.Protocols.Invitation;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.LocalDevice;
+namespace Hhs.Replicas;
 
 /// <summary>Redeemer of access invitations. It makes this device a member of a private object, and remembers the reason if that fails.</summary>
 /// <remarks>An invitation's secret is stored until it is used, so joining continues after a restart.</remarks>

@@ -1,8 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Device revocations from all private objects in a store. Each is signed by the device's user, so it is valid in any object.</summary>
 /// <remarks>They are read through the store's index, so passivated objects stay unloaded.</remarks>

@@ -1,8 +1,6 @@
-using Hhs.Actors.Node;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Commands and queries for the invitations to a private object, and for the automatic maintenance that distributes keys and closes used-up invitations.

@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Sealed;
-
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Warns a manager of a private object about people who need a decision. Other devices give no warning.</summary>
 internal sealed class ManagerWarnings(LocalObject local, Action<ObjectEffect> emit)

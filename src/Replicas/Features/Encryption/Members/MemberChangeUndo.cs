@@ -1,10 +1,8 @@
 using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
-using Hhs.Model.Types.Groups;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>
 /// Undoes membership changes in a private object, such as those of a thief or rogue manager.

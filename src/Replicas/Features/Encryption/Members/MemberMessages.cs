@@ -1,7 +1,6 @@
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Command that changes the members of a private object. The entries that it writes depend on the members' rights at that time.</summary>
 internal interface IMemberCommand : IObjectCommand

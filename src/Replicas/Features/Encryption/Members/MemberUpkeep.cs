@@ -1,7 +1,6 @@
-using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Sync;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Upkeep of a private object's members: hands out missing keys, and writes the <see cref="AutomaticDecisions"/>.</summary>
 /// <remarks>

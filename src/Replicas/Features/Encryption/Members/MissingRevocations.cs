@@ -1,9 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Finds the user's devices that are revoked in the home object, but still read another object.</summary>
 /// <remarks>

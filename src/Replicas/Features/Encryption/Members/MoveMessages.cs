@@ -1,7 +1,4 @@
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
-
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Commands for a move, which replaces a private object with a copy.</summary>
 /// <remarks>Source: docs/protocol/private.md#reading.</remarks>

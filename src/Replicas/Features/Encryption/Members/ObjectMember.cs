@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
-using Hhs.Actors.Objects;
 using Hhs.Model.Json.Converters;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Node;
 

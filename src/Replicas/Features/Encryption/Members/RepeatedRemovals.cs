@@ -1,7 +1,4 @@
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
-
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Finds the removals of writers that an owner's device must repeat, because only a manager has written them.</summary>
 /// <remarks>

@@ -1,7 +1,6 @@
-using Hhs.Actors.Objects;
-using Hhs.Model.Types.Sealed;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Protects the guests whose joins have not reached this device, when a removal revokes their invitation.</summary>
 /// <remarks>

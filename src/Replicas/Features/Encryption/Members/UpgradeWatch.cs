@@ -1,8 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Ruled;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Saves an <see cref="UpgradeRecord"/> when a space with rules gets an owner's notice, so that the device follows by itself.</summary>
 /// <param name="local">The object.</param>

@@ -1,6 +1,6 @@
-using Hhs.Actors.Objects;
+using Hhs.Actors.Node;
 
-namespace Hhs.Actors.Node;
+namespace Hhs.Replicas;
 
 /// <summary>Runs a private object's upkeep from outside the object, for callers that cannot wait for its timer.</summary>
 internal static class UpkeepCalls

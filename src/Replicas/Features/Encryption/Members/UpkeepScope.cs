@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>The tasks that one run of a private object's upkeep may do.</summary>
 internal enum UpkeepScope

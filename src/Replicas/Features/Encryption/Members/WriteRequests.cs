@@ -1,7 +1,4 @@
-using Hhs.Actors.Private;
-using Hhs.Model.Types.Sealed;
-
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Requests of readers who have an invitation to write. The rules refuse the join of a member, so a manager's device gives the right.</summary>
 /// <remarks><see cref="WriteRequestProofs"/> has their format. Source: docs/protocol/private.md#asking-to-write.</remarks>

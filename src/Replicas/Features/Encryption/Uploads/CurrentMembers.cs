@@ -1,7 +1,4 @@
-using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Sealed;
-
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>Tells which keys may read a private object at the local heads, and which entries they have signed. It needs no secret.</summary>
 /// <remarks>An answer is kept until <see cref="Refresh"/>, so that a batch of changes to rights does not repeat each question for each entry.</remarks>

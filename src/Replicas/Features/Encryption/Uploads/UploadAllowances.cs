@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
 using Hhs.Actors.Journal;
-using Hhs.Model.Types.Sealed;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>Counts the bytes that a private object has taken from authors who may not read any more. The sums survive a restart.</summary>
 /// <remarks>

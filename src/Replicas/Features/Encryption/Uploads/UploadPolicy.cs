@@ -1,8 +1,7 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Types.Sealed;
-using Hhs.Protocols.Sync;
+using Hhs.Protocols;
 
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>Decides which entries a private object takes from peers, so that a removed member cannot fill the stores of the others.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>Finds the skipped entries that a trusted key has built on, so that they are taken when they arrive again.</summary>
 /// <remarks>

@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Sealed;
-
-namespace Hhs.Actors.Private;
+namespace Hhs.Replicas;
 
 /// <summary>An empty entry on top of removed authors' entries, so that peers take those from this device. See <see cref="UploadPolicy"/>.</summary>
 /// <remarks>

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Hhs.Actors.Replay;
+using Hhs.Actors.Collections;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>A device's write of one item, as its author made it.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Sums up the writes of one counter, continuing from earlier results.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Computes one counter's value at a version, with or without a proposed write.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>A position in the log of one collection, in the order in which the server stored the entries.</summary>
 /// <remarks>

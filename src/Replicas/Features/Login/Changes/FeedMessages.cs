@@ -2,7 +2,7 @@ using Hhs.Actors.Objects;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The query by which a feed reads one collection, and its result. Source: docs/server/feed.md.</summary>
 internal static class FeedMessages

@@ -1,7 +1,6 @@
 using System.Diagnostics;
-using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Reads one page of a collection's feed from its log.</summary>
 /// <remarks>

@@ -1,9 +1,8 @@
-using Hhs.Actors.Replay;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The arrival of one entry, with the versions of the whole log just before and after it.</summary>
 internal readonly record struct FeedStep(int Entry, DagVersion Before, DagVersion After);

@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The part of a record's <c>set</c> or <c>remove</c> operation that concerns one item. See <see cref="ItemLayout"/>.</summary>
 internal sealed class ItemWrite(string key)

@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Reads single items at the heads of a record's log, including entries that are not stored yet. It is valid until the log grows.</summary>
 internal sealed class PresentItems(ReplicatedRecord record)

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>For each item of a record, the properties that any entry has written to a field of their own.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Hhs.Actors.Collections;
+using Hhs.Actors.Collections;
+
+namespace Hhs.Replicas;
 
 /// <summary>The place that an entry would take in the log.</summary>
 /// <param name="Hash">The entry's hash, which decides its conflicts.</param>

@@ -1,6 +1,4 @@
-using Hhs.Actors.Objects;
-
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>A proposed change of one item, before its conversion to the app's class.</summary>
 /// <param name="Key">The item's key. In a log, it is the hash of the entry.</param>

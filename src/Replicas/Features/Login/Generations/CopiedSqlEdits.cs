@@ -1,6 +1,6 @@
 using Hhs.Model.Types.Authority;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Finds the edits of SQL tables that a frozen collection has taken.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Hhs.Actors.Journal;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Stores the facts by which a restored server compares a device's generation with its own. They contain only hashes and numbers.</summary>
 internal sealed class FormerGenerations(IJournal journal)

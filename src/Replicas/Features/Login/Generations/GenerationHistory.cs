@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The server's facts about a generation, which devices keep for it. A restored server needs them to take that generation back.</summary>
 /// <param name="State">The name's state, without a pending step.</param>

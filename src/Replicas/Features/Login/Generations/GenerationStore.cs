@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Stores each name's <see cref="NameGeneration"/>, and the writers' last entries and times in its earlier generations.</summary>
 /// <remarks>The keys contain only a hash of the name, because the setting outlasts a deletion, and a name can be personal data.</remarks>

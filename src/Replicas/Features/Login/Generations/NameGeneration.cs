@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The state of a collection's name on an app's server. Each deletion, and each forgetting of the history, starts a new generation.</summary>
 /// <remarks>A generation is numbered by the Unix time in milliseconds, so a restored server never reuses one. Source: docs/protocol/generations.md.</remarks>

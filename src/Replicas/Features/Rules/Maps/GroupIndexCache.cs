@@ -1,8 +1,6 @@
 using System.Text;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The indexes of one map of a group.</summary>
 /// <remarks>

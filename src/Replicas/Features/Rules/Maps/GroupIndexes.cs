@@ -1,6 +1,4 @@
-using Hhs.Model.Types.Ruled;
-
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The indexes of all maps of a group. Only the code that owns the space uses them.</summary>
 internal sealed class GroupIndexes(GroupSpace space) : IMapIndexSource

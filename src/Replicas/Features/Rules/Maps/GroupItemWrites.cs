@@ -1,9 +1,6 @@
 using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
-using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Turns the commands of an ordinary map into the operations of a group.</summary>
 /// <remarks>

@@ -1,9 +1,10 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Settling;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>A map of a group. It works as any other map, but each write is a transaction that the rules judge.</summary>
 /// <remarks><see cref="GroupMapMessages"/> translates its messages. The map has no object of its own, so it refuses the calls that need one.</remarks>

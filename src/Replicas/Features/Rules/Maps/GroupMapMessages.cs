@@ -1,10 +1,6 @@
-using Hhs.Actors.Collections;
-using Hhs.Actors.Node;
-using Hhs.Actors.Spaces;
-using Hhs.Model.Types.Ruled;
-using Hhs.Model.Types.Space;
+using Hhs.Actors.Objects;
 
-namespace Hhs.Actors.Objects;
+namespace Hhs.Replicas;
 
 /// <summary>Applies the messages of an ordinary map to one map of a group. Each message here wraps one of those with the map's name.</summary>
 internal static class GroupMapMessages

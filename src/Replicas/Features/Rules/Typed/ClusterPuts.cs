@@ -1,10 +1,8 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Compares puts and increments with the stored items before they are sent, because the app's class cannot travel in a cluster.</summary>
 internal static class ClusterPuts

@@ -3,11 +3,11 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Types.Ruled;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The maps of a group that an app's class declares through its constructor parameters.</summary>
 /// <remarks>The id of such a map follows from its name. So one instance of the class serves every space, even before the space has arrived.</remarks>

@@ -1,9 +1,8 @@
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
-using Hhs.Model.Types.Ruled;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Compares the class of a map's items with the <c>fields</c> of the map's rules, so that a mistake shows before the first write.</summary>
 /// <remarks>A value whose JSON cannot be told from its type, such as one with a converter of the app, passes. The rules check it at each write.</remarks>

@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Computes a result for a space's member from the class of its items, which callers do not know at compile time.</summary>
 /// <typeparam name="TResult">The result.</typeparam>

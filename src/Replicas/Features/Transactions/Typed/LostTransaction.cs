@@ -3,6 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Space;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Collections;
 

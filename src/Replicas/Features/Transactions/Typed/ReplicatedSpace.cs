@@ -1,10 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Spaces;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Implements <see cref="IReplicatedSpace{T}"/>: a named space with the members that a class declares.</summary>
 /// <param name="name">The local name of the space.</param>

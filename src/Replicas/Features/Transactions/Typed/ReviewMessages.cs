@@ -1,10 +1,9 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Queries for the review list of a typed space, which holds its rolled-back transactions.</summary>
 internal static class ReviewMessages

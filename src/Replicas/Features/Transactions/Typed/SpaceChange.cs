@@ -1,5 +1,5 @@
-using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Collections;
 

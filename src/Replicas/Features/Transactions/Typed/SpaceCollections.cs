@@ -6,7 +6,7 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Ruled;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Collections;
 

@@ -2,6 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;
@@ -10,10 +12,9 @@ using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
-using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Constants that all <see cref="SpaceShape{T}"/> types share.</summary>
 internal static class SpaceShape
@@ -42,7 +43,7 @@ internal sealed class SpaceShape<T> where T : class
     }
 
     /// <summary>Adds the declared members that a space lacks, and returns all its members.</summary>
-    public async Task<NamedMembers> AddMissingAsync(Node.SpaceHandle space, CancellationToken cancel)
+    public async Task<NamedMembers> AddMissingAsync(SpaceHandle space, CancellationToken cancel)
     {
         const string Advice = "run this version of the app there, and let the two nodes sync";
         var members = await NamedMembers.OfAsync(space, cancel).ConfigureAwait(false);
@@ -62,14 +63,14 @@ internal sealed class SpaceShape<T> where T : class
     /// Checks that the space's existing members have the types that the class declares.
     /// It runs before missing members are added, so that an incompatible version of the app adds none.
     /// </summary>
-    /// <exception cref="Node.HhsException">A member has a different type.</exception>
+    /// <exception cref="HhsException">A member has a different type.</exception>
     private void Check(NamedMembers members)
     {
         foreach (var (names, kind) in _declared.Where(member => member.Names.Any(members.Has))) kind.Make(NameIn(members, names, kind), members);
     }
 
     /// <summary>Creates an instance of the class from a space that has all declared members.</summary>
-    /// <exception cref="Node.HhsException">A member has a different type.</exception>
+    /// <exception cref="HhsException">A member has a different type.</exception>
     public T Make(NamedMembers members) => Construct(ArgumentsOf(members));
 
     /// <summary>Creates an instance of the class from the result of <see cref="ArgumentsOf"/>.</summary>

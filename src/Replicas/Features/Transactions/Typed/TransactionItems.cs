@@ -1,7 +1,8 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Finds the items that a proposed transaction writes to the typed members of a space.</summary>
 internal static class TransactionItems

@@ -1,6 +1,7 @@
 using System.Linq.Expressions;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Collections;
 

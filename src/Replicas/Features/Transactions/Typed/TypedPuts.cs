@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Spaces;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>Compares the puts of one transaction with the stored items, by means of the app's classes.</summary>
 /// <remarks>It is no field of the transaction, because serializers copy all fields, and only this process needs it.</remarks>

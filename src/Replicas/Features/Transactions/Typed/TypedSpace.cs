@@ -1,9 +1,10 @@
 using System.Runtime.CompilerServices;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Types.Space;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Replicas;
 
 /// <summary>The transactions, reads and review of <see cref="IReplicatedSpace{T}"/>. A derived class finds the space and its members.</summary>
 internal abstract class TypedSpace<T> : IReplicatedSpace<T> where T : class

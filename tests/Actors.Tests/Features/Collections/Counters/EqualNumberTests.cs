@@ -1,8 +1,11 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Tests.Patches;
+using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Replicas;
+using Device = Hhs.Actors.Tests.Patches.Device;
 
 namespace Hhs.Actors.Tests.Counters;
 

@@ -1,16 +1,14 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Patches;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Parts;
-using Hhs.Model.States;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
+using Device = Hhs.Actors.Tests.Patches.Device;
 
 namespace Hhs.Actors.Tests.Counters;
 

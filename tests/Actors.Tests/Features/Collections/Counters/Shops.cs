@@ -6,6 +6,8 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
+using Device = Hhs.Actors.Tests.Patches.Device;
 
 namespace Hhs.Actors.Tests.Counters;
 

@@ -1,11 +1,11 @@
 using System.Text.Json;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Collections.Indexes;
 

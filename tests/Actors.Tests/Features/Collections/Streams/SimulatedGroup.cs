@@ -1,11 +1,12 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Collections;
 

@@ -1,9 +1,9 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
 using Hhs.Actors.Tests.Private;
 using Hhs.Model.Hashing;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Collections;
 

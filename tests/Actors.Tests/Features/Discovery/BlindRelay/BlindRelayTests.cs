@@ -1,13 +1,11 @@
 using System.Net.WebSockets;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Hostile;
 using Hhs.Actors.Transport;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Set;
-using Hhs.Protocols.Doors;
-using Hhs.Protocols.Handshake;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.BlindRelay;
 

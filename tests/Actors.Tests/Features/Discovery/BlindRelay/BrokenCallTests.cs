@@ -1,10 +1,10 @@
 using Akka.Actor;
-using Hhs.Actors.BlindRelay;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Transport;
 using Hhs.Model.Identity;
+using Hhs.Protocols;
 using Hhs.Protocols.Doors;
-using Hhs.Protocols.Handshake;
+using Hhs.Replicas;
 using Microsoft.AspNetCore.Http;
 
 namespace Hhs.Actors.Tests.BlindRelay;

@@ -1,8 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using Hhs.Actors.LocalDiscovery;
 using Hhs.Model.Hashing;
-using Hhs.Protocols.LocalDiscovery;
+using Hhs.Protocols;
 
 namespace Hhs.Actors.Tests.LocalDiscovery;
 

@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using Akka.Actor;
-using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Tests.LocalDiscovery;

@@ -1,4 +1,3 @@
-using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Hhs.Actors.PeerExchange;
 
 namespace Hhs.Actors.Tests.PeerExchange;
 

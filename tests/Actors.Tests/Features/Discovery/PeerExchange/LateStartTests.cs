@@ -1,9 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Tests.Mesh;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.PeerExchange;
 

@@ -1,10 +1,9 @@
 using System.Net;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.PeerExchange;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.PeerExchange;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.PeerExchange;
 

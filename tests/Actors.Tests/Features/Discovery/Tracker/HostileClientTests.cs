@@ -1,9 +1,8 @@
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Hostile;
-using Hhs.Actors.Tracker;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Handshake;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Tracker;
 

@@ -1,5 +1,3 @@
-using Hhs.Actors.Tracker;
-
 namespace Hhs.Actors.Tests.Tracker;
 
 public sealed class NamedAddressesTests

@@ -5,7 +5,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Tests.Tracker;
 

@@ -7,9 +7,10 @@ using Hhs.Actors.Tracker;
 using Hhs.Actors.Transport;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Handshake;
+using Hhs.Protocols;
 using Hhs.Protocols.Swarm;
 using Hhs.Protocols.Tracker;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Tracker;
 

@@ -1,11 +1,10 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Hostile;
 using Hhs.Actors.Tracker;
-using Hhs.Actors.Transport;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Swarm;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Tracker;
 

@@ -1,7 +1,7 @@
-using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Private.FormerMembers;
 
@@ -157,7 +157,7 @@ public sealed class EndedLinkTests
 
     private sealed record FirstEntry(IMemberCommand Command) : IMemberCommand
     {
-        public IEnumerable<Model.Json.Literal.Map>? Entries(Actors.Private.MemberView members, Func<DagVersion> on, out Model.Reject why) =>
+        public IEnumerable<Model.Json.Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Model.Reject why) =>
             Command.Entries(members, on, out why)?.Take(1);
     }
 }

@@ -1,5 +1,5 @@
+using Hhs.Model;
 using Hhs.Model.Dag;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Tests.Private.FormerMembers;
 

@@ -1,14 +1,12 @@
 using System.Text;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Sealed;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Private.FormerMembers;
 

@@ -1,10 +1,8 @@
-using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Sync;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Private.FormerMembers;
 

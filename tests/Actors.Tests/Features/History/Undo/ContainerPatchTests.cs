@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Counter;
@@ -8,6 +9,7 @@ using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Patches;
 

@@ -1,13 +1,11 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Patches;
 

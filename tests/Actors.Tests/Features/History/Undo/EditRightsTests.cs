@@ -4,6 +4,7 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Model;
 using Hhs.Model.Dag;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Patches;
 

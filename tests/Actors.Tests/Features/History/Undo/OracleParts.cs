@@ -3,13 +3,13 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Patches;
 

@@ -3,6 +3,7 @@ using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Record;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Patches;
 

@@ -1,12 +1,13 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Patches;
 
@@ -78,7 +79,7 @@ public sealed class RestoreTests : IAsyncLifetime
     {
         var text = (await _node.Objects.CreateAsync<TextHandle>()).Object;
         await new Writer("Ann").DoAsync(() => text.ApplyAsync(new TextMessages.Insert(0, "x"), new Byline(Mark: "AAAAAAAB") { Prefix = "line1" }), Cancel);
-        var stamp = Model.Types.Stamp.In((Model.Json.Literal.Map)(await text.LogAsync(Cancel).LastAsync(Cancel)).Payload);
+        var stamp = Hhs.Model.Stamp.In((Model.Json.Literal.Map)(await text.LogAsync(Cancel).LastAsync(Cancel)).Payload);
         Assert.Equal(("line1", "AAAAAAAB", "Ann"), (stamp?.Prefix, stamp?.Mark, stamp?.Name));
     }
 

@@ -2,6 +2,7 @@ using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Text;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Patches;
 

@@ -5,8 +5,8 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Threading.Channels;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Relay;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Relay;
 

@@ -4,10 +4,8 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Relay;
-using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Actors.Tests.Relay;
 

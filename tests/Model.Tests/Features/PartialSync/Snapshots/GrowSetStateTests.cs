@@ -1,5 +1,4 @@
 using Hhs.Model.Hashing;
-using Hhs.Model.States;
 using Hhs.Model.Tests.Types;
 using Hhs.Model.Types.GrowSet;
 

@@ -1,6 +1,4 @@
 using Hhs.Model.Json;
-using Hhs.Model.Packing;
-using Hhs.Model.States;
 
 namespace Hhs.Model.Tests.States;
 

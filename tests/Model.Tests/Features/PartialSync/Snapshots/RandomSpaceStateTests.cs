@@ -2,7 +2,6 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.States;
 using Hhs.Model.Tests.Types;
 using Hhs.Model.Tests.Types.Space;
 using Hhs.Model.Types;
@@ -11,7 +10,6 @@ using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
-using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
 
 namespace Hhs.Model.Tests.States;

@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.States;
 using Hhs.Model.Tests.States.Oracle;
 using Hhs.Model.Types;
 

@@ -1,6 +1,5 @@
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.States;
 using Xunit;
 
 namespace Hhs.Model.Tests.States;

@@ -1,5 +1,4 @@
 using Hhs.Model.Json;
-using Hhs.Model.States;
 using Hhs.Model.Tests.Types;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Record;

@@ -1,7 +1,6 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.States;
 using Hhs.Model.Tests.Types;
 using Hhs.Model.Tests.Types.Capabilities;
 using Hhs.Model.Types;

@@ -1,6 +1,5 @@
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.States;
 using Hhs.Model.Tests.Types;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Set;

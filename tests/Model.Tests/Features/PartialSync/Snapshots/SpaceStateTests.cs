@@ -2,7 +2,6 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Settling;
-using Hhs.Model.States;
 using Hhs.Model.Tests.Types;
 using Hhs.Model.Tests.Types.Space;
 using Hhs.Model.Types.Capabilities;

@@ -1,7 +1,5 @@
 using System.Text;
-using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Model.States;
 using Hhs.Model.Tests.States.Oracle;
 using Hhs.Model.Tests.Types;
 using Hhs.Model.Types;

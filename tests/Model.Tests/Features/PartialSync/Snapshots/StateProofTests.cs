@@ -1,9 +1,6 @@
-using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.States;
 using Hhs.Model.Tests.States.Oracle;
 using Hhs.Model.Tests.Types;
-using Hhs.Model.Types;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;

@@ -1,7 +1,6 @@
 using System.Text;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.States;
 using Hhs.Model.Tests.Types;
 using Hhs.Model.Types;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.States;
 using Xunit;
 
 namespace Hhs.Model.Tests.States;

@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.States;
 using Hhs.Model.Tests.Types;
 using Hhs.Model.Types.Text;
 

@@ -1,4 +1,3 @@
-using Hhs.Model.Types.Ruled;
 using static Hhs.Model.Tests.Types.Ruled.ExamplePromises;
 
 namespace Hhs.Model.Tests.Types.Ruled;

@@ -1,5 +1,4 @@
 using Hhs.Model.Json;
-using Hhs.Model.Types.Ruled;
 using static Hhs.Model.Tests.Types.Ruled.ExampleWrite;
 
 namespace Hhs.Model.Tests.Types.Ruled;

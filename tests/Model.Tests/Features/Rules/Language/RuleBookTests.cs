@@ -1,4 +1,3 @@
-using Hhs.Model.Types.Ruled;
 using static Hhs.Model.Tests.Types.Ruled.RuleTrial;
 
 namespace Hhs.Model.Tests.Types.Ruled;

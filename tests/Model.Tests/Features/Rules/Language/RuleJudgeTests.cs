@@ -1,5 +1,4 @@
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
 using static Hhs.Model.Tests.Types.Ruled.RuleTrial;
 
 namespace Hhs.Model.Tests.Types.Ruled;

@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Ruled;
-
 namespace Hhs.Model.Tests.Types.Ruled;
 
 public sealed class RuleSourceTests

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using Hhs.Model.Json;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Model.Tests.Types.Ruled;
 

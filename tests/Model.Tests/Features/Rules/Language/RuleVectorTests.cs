@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Ruled;
 
 namespace Hhs.Model.Tests.Types.Ruled;
 

@@ -1,10 +1,8 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Conditions;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;
-using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
 

@@ -1,6 +1,4 @@
-using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Conditions;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;

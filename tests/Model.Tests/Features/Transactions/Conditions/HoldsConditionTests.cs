@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Tests.Types.Capabilities;
 using Hhs.Model.Types;
@@ -100,7 +98,7 @@ public sealed class HoldsConditionTests
             Assert.Equal(new ConditionOutcome.Fails(false), Now(replica, bob));
             var advance = CapabilityPayloads.RefAdvance(people.Object.Id, people.Replica.Log.Frontier);
             var signed = replica.Replica.Object is GuardedObject guarded
-                ? guarded.Sign(advance, replica.Log.FrontierVersion, Creator) : Hhs.Model.Identity.SignedPayload.Sign(advance, Creator);
+                ? guarded.Sign(advance, replica.Log.FrontierVersion, Creator) : Hhs.Model.SignedPayload.Sign(advance, Creator);
             replica.Append(signed);
             Assert.Equal(new ConditionOutcome.Holds(true), Now(replica, bob));
             var read = ConditionLaws.Read(replica.Replica.Object!, bob, replica.Log.FrontierVersion);

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
@@ -9,7 +8,6 @@ using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
-using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
 
 namespace Hhs.Model.Tests.Types.Space.Laws;

@@ -6,7 +6,6 @@ using Hhs.Model.Settling;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Log;
-using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Register;
 using Hhs.Model.Types.Space;
 

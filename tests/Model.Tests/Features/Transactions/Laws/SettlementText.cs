@@ -4,7 +4,6 @@ using Hhs.Model.Types;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Sequence;
-using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
 

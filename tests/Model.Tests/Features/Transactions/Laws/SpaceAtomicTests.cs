@@ -4,7 +4,6 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Log;
-using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Register;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Space;

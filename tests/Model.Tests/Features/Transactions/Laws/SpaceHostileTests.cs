@@ -8,7 +8,6 @@ using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Register;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Model.Tests.Types.Space.Laws;
 

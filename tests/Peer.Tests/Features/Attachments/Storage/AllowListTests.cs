@@ -1,13 +1,13 @@
-using Hhs.Actors.Attachments;
+using Hhs.Actors;
 using Hhs.Actors.Audiences;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
+using Hhs.Loop;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Record;
-using Hhs.Peer;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Attachments.Storage;
 

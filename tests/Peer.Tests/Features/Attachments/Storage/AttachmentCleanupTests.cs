@@ -1,17 +1,16 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Register;
-using Hhs.Model.Types.Space;
-using Hhs.Protocols.Mux;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Attachments.Storage;
 

@@ -1,6 +1,7 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
-using Hhs.Protocols.Mux;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Attachments.Storage;
 

@@ -2,7 +2,7 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Attachments;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Attachments.Storage;
 

@@ -1,7 +1,7 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Attachments.Storage;
 

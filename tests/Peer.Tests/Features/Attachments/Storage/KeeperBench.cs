@@ -3,16 +3,15 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
+using Hhs.Loop;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Record;
-using Hhs.Peer;
-using Hhs.Protocols.Mux;
-using Hhs.Protocols.Session;
+using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Attachments.Storage;
 

@@ -1,6 +1,7 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Attachments.Storage;
 
@@ -79,7 +80,7 @@ public sealed class OnlyCopyTests : IDisposable
     public void A_full_disk_evicts_an_unreferenced_file_only_if_a_relay_has_a_copy()
     {
         var (album, peer, photo) = (_bench.NewMap(), _bench.Connect(isRelay: true), _bench.Add());
-        _bench.Peers[0] = peer with { Rank = Protocols.Mux.CopyRank.Listening };
+        _bench.Peers[0] = peer with { Rank = Hhs.Protocols.CopyRank.Listening };
         _bench.Put(album, "fern", photo);
         _bench.Pass(seconds: 1);
         _bench.Write(album, new MapMessages.Remove("fern"));

@@ -1,5 +1,5 @@
-using Hhs.Actors.Node;
 using Hhs.Model.Dag;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Attachments.Storage;
 

@@ -1,9 +1,8 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
+using Hhs.Loop;
 using Hhs.Model.Identity;
-using Hhs.Peer.App;
-using Hhs.Peer.Store;
 using Hhs.Peer.Tests.Store;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 

@@ -1,7 +1,6 @@
 using System.IO.Compression;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Spaces;
 using Hhs.Groups;
 
 namespace Hhs.Peer.Tests.Groups;

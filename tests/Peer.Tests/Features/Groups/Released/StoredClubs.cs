@@ -1,13 +1,14 @@
 using System.Text;
+using Hhs.Actors;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
 using Hhs.Groups;
-using Hhs.Peer.App;
+using Hhs.Loop;
 using Hhs.Peer.Tests.App;
+using Hhs.Replicas;
 
 namespace Hhs.Peer.Tests.Groups;
 

@@ -1,6 +1,3 @@
-using Hhs.Protocols.Bounds;
-using Hhs.Protocols.Doors;
-
 namespace Hhs.Protocols.Tests.BlindRelay;
 
 public class RelayedBandwidthTests

@@ -3,7 +3,6 @@ using System.Text;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.LocalDiscovery;
 
 namespace Hhs.Protocols.Tests.LocalDiscovery;
 

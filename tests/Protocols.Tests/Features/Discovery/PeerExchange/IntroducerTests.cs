@@ -1,7 +1,6 @@
 using System.Text;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.PeerExchange;
 using Hhs.Protocols.Swarm;
 
 namespace Hhs.Protocols.Tests.PeerExchange;

@@ -5,7 +5,6 @@ using FsCheck.Fluent;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.PeerExchange;
 
 namespace Hhs.Protocols.Tests.PeerExchange;
 

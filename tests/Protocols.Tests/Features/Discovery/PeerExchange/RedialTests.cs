@@ -1,5 +1,4 @@
 using Hhs.Model.Identity;
-using Hhs.Protocols.PeerExchange;
 using static Hhs.Protocols.Tests.PeerExchange.VirtualFamily;
 
 namespace Hhs.Protocols.Tests.PeerExchange;

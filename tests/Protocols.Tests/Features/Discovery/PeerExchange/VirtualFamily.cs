@@ -1,8 +1,6 @@
 using System.Text;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Doors;
-using Hhs.Protocols.PeerExchange;
 
 namespace Hhs.Protocols.Tests.PeerExchange;
 

@@ -5,7 +5,6 @@ using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Protocols.Tracker;
 
 namespace Hhs.Protocols.Tests.Tracker;
 

@@ -1,9 +1,10 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Groups;
+using Hhs.Loop;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Peer.Objects;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
 

@@ -1,6 +1,6 @@
 using Hhs.Groups;
+using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
 

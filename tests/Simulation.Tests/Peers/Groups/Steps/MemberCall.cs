@@ -1,5 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
 

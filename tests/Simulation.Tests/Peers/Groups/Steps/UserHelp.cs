@@ -1,7 +1,7 @@
 using Hhs.Actors.Objects;
 using Hhs.Groups;
+using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Simulation.Tests.Peers.Groups;
 

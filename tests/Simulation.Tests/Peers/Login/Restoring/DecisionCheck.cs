@@ -1,5 +1,5 @@
-using Hhs.Actors.Collections;
 using Hhs.Model.Identity;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Hhs.Hosting;
+using Hhs.Model;
 using Hhs.Model.Json;
 
 namespace Hhs.Simulation.Tests.Peers.Login;

@@ -1,7 +1,7 @@
-using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
+using Hhs.Login;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

@@ -1,5 +1,6 @@
-using Hhs.Actors.Journal;
-using Hhs.Peer.Store;
+using Hhs.Actors;
+using Hhs.Loop;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

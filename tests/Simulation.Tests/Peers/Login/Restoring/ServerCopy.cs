@@ -1,4 +1,5 @@
 using Hhs.Hosting;
+using Hhs.Login;
 using Hhs.Peer;
 
 namespace Hhs.Simulation.Tests.Peers.Login;

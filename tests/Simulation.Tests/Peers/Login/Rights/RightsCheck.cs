@@ -1,9 +1,9 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
 using Hhs.Hosting;
+using Hhs.Login;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Login;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

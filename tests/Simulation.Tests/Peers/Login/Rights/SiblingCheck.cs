@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Hosting;
+using Hhs.Replicas;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 

@@ -4,7 +4,6 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Tests.Types.Space.Laws;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;
@@ -13,7 +12,6 @@ using Hhs.Model.Types.Members;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
 using Hhs.Model.Types.Sequence;
-using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
 

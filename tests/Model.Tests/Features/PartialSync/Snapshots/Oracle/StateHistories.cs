@@ -1,6 +1,5 @@
 using System.Globalization;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Tests.Contracts;

@@ -1,11 +1,9 @@
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Tests.Types;
 using Hhs.Model.Tests.Types.Space;
 using Hhs.Model.Tests.Types.Space.Laws;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Members;
