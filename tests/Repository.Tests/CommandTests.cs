@@ -30,7 +30,9 @@ public sealed partial class CommandTests
         Assert.Equal([], told.Where(t => !options.Contains(t.Option)).Select(t => $"{t.File}: {t.Option}"));
     }
 
+    // The changelog also names commands that are gone, with their replacements.
     private static IEnumerable<string> Texts() => Repository.Files
+        .Where(f => f != "CHANGELOG.md")
         .Where(f => Path.GetExtension(f) is ".md" or ".conf" || f is "docker-compose.yml" or "deploy/hhs.service")
         .Concat(Repository.ProductSources);
 
