@@ -85,7 +85,10 @@ public sealed partial class FolderTests
             var ofProject = UsingItem().Matches(Repository.Read($"{Repository.ProjectFolder(project)}/Hhs.{project}.csproj") + Repository.Read(SharedUsings));
             _usings = [.. UsingLine().Matches(code).Concat(ofProject).Select(m => m.Groups[1].Value)];
             Declared = [.. Declaration().Matches(code).Select(m => m.Groups[1].Value)];
-            Named = [.. Name().Matches(UsingLine().Replace(code, "")).Select(m => m.Value).Distinct()];
+            var members = MemberName().Matches(code).Select(m => m.Groups["name"].Value);
+            var types = TypeBeforeName().Matches(code).Select(m => m.Value);
+            // In a project's one namespace, a member may have the name of an unrelated type.
+            Named = [.. Name().Matches(UsingLine().Replace(code, "")).Select(m => m.Value).Except(members.Except(types))];
         }
 
         public string Path { get; }
@@ -135,9 +138,17 @@ public sealed partial class FolderTests
     [GeneratedRegex(@"<Using Include=""([\w.]+)""")]
     private static partial Regex UsingItem();
 
-    [GeneratedRegex(@"^(?:(?:public|internal|sealed|static|abstract|closed|partial|readonly|ref|unsafe)\s+)*(?:class|struct|interface|enum|record(?:\s+(?:class|struct))?|delegate\s+[\w<>?\[\],. ]+?)\s+(\w+)", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^(?:(?:public|internal|sealed|static|abstract|closed|partial|readonly|ref|unsafe)\s+)*(?:class|struct|interface|enum|record(?:\s+(?:class|struct))?|delegate\s+[^(]+)\s+(\w+<?)", RegexOptions.Multiline)]
     private static partial Regex Declaration();
 
-    [GeneratedRegex(@"(?<![\w.])[A-Z]\w*")]
+    // A generic type has its bracket, because another type may have the same name without one.
+    [GeneratedRegex(@"(?<![\w.])[A-Z]\w*<?")]
     private static partial Regex Name();
+
+    // After a type or a list's first field, before an assignment, or alone in a line of an enum.
+    [GeneratedRegex(@"(\b([A-Z]\w*|bool|byte|int|long|string|void|class|record|struct)|[>\]])\?? (?<name>[A-Z]\w*)|(?<=int \w+, )(?<name>\w+)|(?<![\w.])(?<name>[A-Z]\w*)( = |(?<=\n +\w+),\n)")]
+    private static partial Regex MemberName();
+
+    [GeneratedRegex(@"(?<![\w.])[A-Z]\w*(?=(\?|\[\])? (?!or |and |is |when |with )[_A-Za-z])")]
+    private static partial Regex TypeBeforeName();
 }

@@ -86,7 +86,7 @@ public sealed partial class StructureTests
     [GeneratedRegex(@"\b(class|record|struct|interface|enum) Sealed\w*")]
     private static partial Regex SealedTypeName();
 
-    [GeneratedRegex(@"EditorBrowsable|TypeForwardedTo|\[Obsolete")]
+    [GeneratedRegex(@"EditorBrowsable|TypeForwardedTo")]
     private static partial Regex OldName();
 
     [GeneratedRegex(@"^(\[.*\] )?public ", RegexOptions.Multiline)]

@@ -20,7 +20,7 @@ public sealed partial class VisibleNameTests
     }
 
     [Fact]
-    [Refuses("docs/platforms/dotnet.md", "`Gone`", Instead = "`ExactNumberConverter`")]
+    [Refuses("docs/reference/api.md", "`Gone`", Instead = "`FramesSent`")]
     public void The_manual_names_or_leads_to_every_public_type()
     {
         string code = string.Join('\n', ManualCode().Select(file => file.Code));
