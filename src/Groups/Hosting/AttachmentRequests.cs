@@ -71,6 +71,7 @@ internal sealed class AttachmentRequests : IGroupRequests
     {
         FindTrusted(var peers) => Array.FindAll(peers, peer => Parts.Sync.Access.IsTrusted(PeerOf(KeyId.Parse(peer)))),
         FindUnnamed(var relay) => Parts.AttachmentSync.FindUnnamed(relay),
+        FindRolledBack(var files) => _context.View.IsReady ? files.Except(ScanAll(Everything, withReview: false).Ids).ToArray() : [],
         PrepareOffer(var file, var peer) => Prepare(file, PeerOf(peer)),
         _ => null,
     };
@@ -86,7 +87,7 @@ internal sealed class AttachmentRequests : IGroupRequests
         if (!access.IsTrusted(peer)) return peer.IsHeard ? Offer.Denied : Offer.Early;
         if (access.IsDevice(peer)) return Offer.Allowed;
         if (!_context.View.IsReady || Parts.AttachmentSync.ChapterToNameIn(peer) is not { } chapter) return Offer.Early;
-        if (_needed?.Chapter != chapter) _needed = (chapter, ScanAll(new(null, [], InFull: false)).Ids.ToHashSet());
+        if (_needed?.Chapter != chapter) _needed = (chapter, ScanAll(Everything).Ids.ToHashSet());
         if (!_needed!.Value.Files.Contains(file)) return Offer.Needless;
         AttachmentSync.Send(peer, chapter.Id, [file]);
         return Offer.Allowed;
@@ -110,11 +111,12 @@ internal sealed class AttachmentRequests : IGroupRequests
     }
 
     // The view's log also has earlier final writes, whose files nobody needs. So this reads only the items, the pending writes and the review.
-    private NamingMessages.Naming ScanAll(NamingMessages.GetNamed scan)
+    private NamingMessages.Naming ScanAll(NamingMessages.GetNamed scan, bool withReview = true)
     {
         var (view, finder) = (_context.View, new ReferenceFinder(scan.Sought));
         foreach (var map in view.Final.Maps) GroupReferences.SearchItems(view.Final[map.Name]!, finder);
-        foreach (var write in view.Writes.Pending.Concat(view.Writes.InReview).Select(known => known.Write))
+        var writes = withReview ? view.Writes.Pending.Concat(view.Writes.InReview) : view.Writes.Pending;
+        foreach (var write in writes.Select(known => known.Write))
         {
             if (write.IsOwn || write.Author is not null) finder.SearchPayload(JsonText.Write(write.Transaction));
         }
@@ -123,4 +125,6 @@ internal sealed class AttachmentRequests : IGroupRequests
 
     private static bool MayHaveReferences(GroupItems items) =>
         items.Maps.SelectMany(map => items[map.Name]!.ToSorted()).Any(item => ReferenceMarkers.MayContainReference(item.Text));
+
+    private static readonly NamingMessages.GetNamed Everything = new(null, [], InFull: false);
 }

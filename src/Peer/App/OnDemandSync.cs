@@ -143,9 +143,9 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
         {
             if (await IsRefusedGroupAsync(id, cancel).ConfigureAwait(false)) return;
             if (!await WaitForEntriesAsync().ConfigureAwait(false)) return;
-            while (await peer.Attachments.LocalOnlyAsync(id, cancel).ConfigureAwait(false) is { Count: > 0 } files)
+            while (await UnsentFilesAsync(id, cancel).ConfigureAwait(false) is { Length: > 0 } files)
             {
-                if (await peer.Loop.GetAsync(() => GivesUpUpload(id, [.. files.Select(file => file.Id)])).ConfigureAwait(false)) break;
+                if (await peer.Loop.GetAsync(() => GivesUpUpload(id, files)).ConfigureAwait(false)) break;
                 await Task.Delay(RetryInterval, cancel).ConfigureAwait(false);
             }
             // The search for attachments reads the object, and so can find damaged entries, which the peers must send again.
@@ -177,6 +177,15 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
             await peer.WhenHereAsync(id, cancel).ConfigureAwait(false);
             return true;
         }
+    }
+
+    // No other member takes the file of a group's rolled-back write. It stays here for the review.
+    private async Task<ContentHash[]> UnsentFilesAsync(ContentHash id, CancellationToken cancel)
+    {
+        ContentHash[] files = [.. (await peer.Attachments.LocalOnlyAsync(id, cancel).ConfigureAwait(false)).Select(file => file.Id)];
+        if (files.Length == 0 || !StoredGroups.IsGroup(peer.Journal, id)) return files;
+        var query = new GroupAttachmentMessages.FindRolledBack(files);
+        return [.. files.Except(await new ObjectHandle(peer, id).AskAsync<ContentHash[]>(query, null, cancel).ConfigureAwait(false))];
     }
 
     // Peers send a group only to its members, so one whose invitation was refused never gets in sync.

@@ -71,6 +71,29 @@ public sealed class RemovedMemberRelayTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Without_a_relay_a_demoted_writers_sync_does_not_wait_for_the_file_of_her_rolled_back_post()
+    {
+        await using var ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Introduce = false });
+        var album = await ann.Groups.OpenAsync<Album>("album", """{ "maps": { "Files": { "fields": { "file": "map" }, "add": {} } } }""");
+        await using (var joining = new HhsPeer { Folder = _eve.Path })
+            await joining.Groups.JoinAsync<Album>("album", await album.InviteAsync(MemberRight.Write));
+        await album.SetRightAsync((await album.MembersAsync()).Single(member => member.Right == MemberRight.Write).Person, MemberRight.Read);
+
+        await using var eve = new HhsPeer { Folder = _eve.Path, Warn = _warnings.Enqueue, Connect = ConnectAsync };
+        var group = await eve.Groups.OpenAsync<Album>("album");
+        await group.Map(maps => maps.Files).PutAsync("late", new(await eve.Attachments.AddAsync(new MemoryStream([1]), "late")));
+        _network.SetResult();
+        await Eventually.Holds(async () => (await group.ReviewAsync()).Count == 1, "the post is rolled back");
+
+        // Without a relay, no peer takes Eve's home object. So each sync times out, and names what it has waited for.
+        await Eventually.Holds(async () =>
+        {
+            await eve.SyncAsync(TimeSpan.FromSeconds(3), TestContext.Current.CancellationToken);
+            return _warnings.Any(warning => warning.EndsWith("attachments of the list of your private objects", StringComparison.Ordinal));
+        }, "the sync does not wait for the file");
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task An_object_that_counts_against_a_removed_members_full_quota_moves_to_a_members_quota()
     {
         await using var relay = _relay.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--bytes-per-key-max", "1MiB");
@@ -100,6 +123,8 @@ public sealed class RemovedMemberRelayTests : IDisposable
     }
 
     private sealed record Filler(Attachment File);
+
+    private sealed record Album(MapMember<Filler> Files);
 
     private async Task<long> BytesOfAsync(HhsNode payer) => (await _relay.HhsAsync("relay", "list", "--json")).Json
         .Where(row => row.GetProperty("keyId").GetString() == $"{payer.KeyId}").Sum(row => row.GetProperty("bytes").GetInt64());

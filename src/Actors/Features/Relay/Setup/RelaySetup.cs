@@ -1,14 +1,10 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Diagnostics;
 using Akka.Actor;
-using Akka.Event;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Relay;
-using Hhs.Protocols;
 using Hhs.Protocols.Relay;
 using Hhs.Replicas;
 

@@ -9,6 +9,9 @@ internal static class GroupAttachmentMessages
     /// <summary>Query for the attachments that the group needs, and may not have named to a relay. The response is an array of their ids.</summary>
     public sealed record FindUnnamed(KeyId Relay) : GroupMessages.Query;
 
+    /// <summary>Query for those of the given attachments that only rolled-back writes refer to. The response is an array of their ids.</summary>
+    public sealed record FindRolledBack(ContentHash[] Attachments) : GroupMessages.Query;
+
     /// <summary>Asks whether an attachment may be offered to a peer. If so, the group names it to a relay. The response is an <see cref="Offer"/>.</summary>
     public sealed record PrepareOffer(ContentHash Attachment, KeyId Peer) : GroupMessages.Query;
 
