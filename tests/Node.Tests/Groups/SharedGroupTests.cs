@@ -1,3 +1,5 @@
+using Hhs.Actors.Tests;
+
 namespace Hhs.Node.Tests.Groups;
 
 /// <summary>The commands on groups with several members.</summary>
@@ -45,6 +47,28 @@ public sealed class SharedGroupTests
         var usage = await server.JsonAsync("relay", "list");
         Assert.InRange(usage.Sum(key => key.GetProperty("objects").GetInt32()), 1, 3);
         Assert.InRange(usage.Max(key => key.GetProperty("bytes").GetInt64()), 25_000, 200_000);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_sync_does_not_fail_for_a_rollback_that_the_review_has_shown()
+    {
+        using DataFolder server = new(), ann = new(), bob = new();
+        await using var relay = server.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--json");
+        string address = Club.AddressIn(await relay.LineWithAsync("listening"));
+        await ann.FoundAsync("--sealer", address);
+        await bob.JoinAsync(await ann.InviteAsync());
+        await ann.BookAsync("a1", "Ann");
+        await bob.BookAsync("a1", "Bob");
+        await bob.JsonAsync("sync");
+        await using (var node = ann.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--peer", address, "--json"))
+        {
+            await node.LineWithAsync("listening");
+            await Eventually.Holds(async () => (await ann.StatusAsync()).GetProperty("review").GetInt32() == 1, "the node has received the rollback");
+        }
+
+        Assert.Single(await ann.JsonAsync("review", "club"));
+
+        Assert.Equal("synced", (await ann.JsonAsync("sync", "club"))[0].Text("event"));
     }
 
     [Fact(Timeout = Hang.Test)]

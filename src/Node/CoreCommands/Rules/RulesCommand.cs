@@ -25,7 +25,7 @@ internal static class RulesCommand
             string name = parsed.GetValue(target) ?? throw CommandException.BadInput("write hhs rules SPACE, or hhs rules test RULES CASES");
             string? text = parsed.GetValue(Content);
             if (text is null && parsed.GetValue(key) is not null) throw CommandException.BadInput("--key needs --set");
-            return SpaceCommand.RunAsync(parsed, name, command.Name, (context, space) =>
+            return SpaceCommand.RunAsync(parsed, name, command.Name, (context, space, _) =>
             {
                 if (space.Object.TypeId != GroupSpace.Id)
                     throw CommandException.BadInput($"the space '{name}' has no rules: only a group has them, see 'hhs create group'");

@@ -23,7 +23,7 @@ internal static class ReviewCommand
             DefaultValueFactory = _ => LimitDefault,
         };
         var command = new Command("review", "List the rolled-back transactions of a space that wait for your decision") { skip, limit };
-        return SpaceCommand.On(command, async (parsed, context, space) =>
+        return SpaceCommand.On(command, async (parsed, context, space, store) =>
         {
             var items = await space.ReviewAsync(parsed.GetValue(skip), parsed.GetValue(limit));
             var text = new ExplanationText(await space.MembersAsync());
@@ -46,6 +46,7 @@ internal static class ReviewCommand
                 if (space.HasFinality && items.Any(item => !item.IsFinal))
                     Console.Out.WriteLine("dismiss or repeat a transaction only when its rollback is final, because it can count again until then");
             }
+            OwnRollbacks.RecordShown(store.Journal, space.Id, items);
             await WarnAsync(space, new RollbackMessages.GetNotices(), context.Report);
             // With --json, scripts expect only transactions on standard output, so the warning goes to standard error.
             // Each transaction's JSON has the warning too, but that is no help if the list is empty.

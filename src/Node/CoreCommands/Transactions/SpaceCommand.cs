@@ -16,22 +16,27 @@ internal static class SpaceCommand
     /// <summary>Adds the SPACE argument to a command, and sets an action that opens the locally stored space.</summary>
     /// <param name="command">The command, with its other arguments and options.</param>
     /// <param name="run">The command's action, which returns the exit code.</param>
-    public static Command On(Command command, Func<ParseResult, CommandContext, SpaceHandle, Task<int>> run)
+    public static Command On(Command command, Func<ParseResult, CommandContext, SpaceHandle, Task<int>> run) =>
+        On(command, (parsed, context, space, _) => run(parsed, context, space));
+
+    /// <summary>The same, for an action that also needs the store.</summary>
+    public static Command On(Command command, Func<ParseResult, CommandContext, SpaceHandle, StoredObjects, Task<int>> run)
     {
         var target = Target();
         command.Arguments.Insert(0, target);
-        command.SetAction((parsed, _) => RunAsync(parsed, parsed.GetValue(target)!, command.Name, (context, space) => run(parsed, context, space)));
+        command.SetAction((parsed, _) =>
+            RunAsync(parsed, parsed.GetValue(target)!, command.Name, (context, space, store) => run(parsed, context, space, store)));
         return command;
     }
 
     /// <summary>Opens a locally stored space, and runs the action of a command on it.</summary>
-    public static async Task<int> RunAsync(ParseResult parsed, string target, string command, Func<CommandContext, SpaceHandle, Task<int>> run)
+    public static async Task<int> RunAsync(ParseResult parsed, string target, string command, Func<CommandContext, SpaceHandle, StoredObjects, Task<int>> run)
     {
         var context = new CommandContext(parsed);
         await using var store = await context.OpenStoredAsync();
         var handle = await ObjectCommand.OpenAsync(store, target, null);
         if (!TypeNames.IsSpace(handle.TypeId)) throw TypeNames.WrongTypeError(handle, command, "space");
-        return await EndedAccess.WriteAsync(store, handle, async () => await run(context, await OpenAsync(handle)));
+        return await EndedAccess.WriteAsync(store, handle, async () => await run(context, await OpenAsync(handle), store));
     }
 
     /// <summary>Returns a space handle for an object, once the space is available locally.</summary>

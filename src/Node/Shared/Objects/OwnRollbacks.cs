@@ -32,20 +32,33 @@ internal sealed record OwnRollbacks(IReadOnlyList<Explanation> Writes, Explanati
         return all.Count == 0 ? None : new(all, new(await space.MembersAsync(cancel)));
     }
 
-    /// <summary>Returns the writes and requests that no sync has reported yet, and records them as reported.</summary>
+    /// <summary>Returns the writes and requests that no sync or review has reported yet, and records them as reported.</summary>
     /// <remarks>The record is stored, because another command or a running node may have received the rollback.</remarks>
     public OwnRollbacks TakeUnreported(IJournal journal, ContentHash id)
     {
-        string key = StoreKeys.ReportedRollbacks + id;
-        var reported = (journal.TryGetSetting(key, out var stored) ? Encoding.ASCII.GetString(stored.Span).Split(' ') : []).ToHashSet();
+        var reported = ReadReported(journal, id);
         var unreported = this with
         {
             Writes = [.. Writes.Where(write => !reported.Contains($"{write.Entry}"))],
             Requests = Array.FindAll(Requests, request => !reported.Contains($"{request.Id}")),
         };
         string[] all = [.. Writes.Select(write => $"{write.Entry}"), .. Requests.Select(request => $"{request.Id}")];
-        if (unreported.HasAny) journal.PutSetting(key, Encoding.ASCII.GetBytes(string.Join(' ', all)));
+        if (unreported.HasAny) WriteReported(journal, id, all);
         return unreported;
+    }
+
+    /// <summary>Records that <c>hhs review</c> has shown these writes, so that no sync fails for them.</summary>
+    public static void RecordShown(IJournal journal, ContentHash id, IEnumerable<Explanation> writes)
+    {
+        try
+        {
+            var reported = ReadReported(journal, id);
+            string[] shown = [.. writes.Select(write => $"{write.Entry}").Except(reported)];
+            if (shown.Length > 0) WriteReported(journal, id, [.. reported, .. shown]);
+        }
+        catch (JournalException)   // The review must work on a full disk. A sync then reports the writes once more.
+        {
+        }
     }
 
     /// <summary>Returns a sentence for each request and each of the first writes, and one with the advice.</summary>
@@ -58,6 +71,12 @@ internal sealed record OwnRollbacks(IReadOnlyList<Explanation> Writes, Explanati
     }
 
     public string Summarize(string target) => $"{GroupText.WritesAre(Writes.Count)} rolled back: see 'hhs review {target}'";
+
+    private static HashSet<string> ReadReported(IJournal journal, ContentHash id) =>
+        journal.TryGetSetting(StoreKeys.ReportedRollbacks + id, out var stored) ? [.. Encoding.ASCII.GetString(stored.Span).Split(' ')] : [];
+
+    private static void WriteReported(IJournal journal, ContentHash id, string[] reported) =>
+        journal.PutSetting(StoreKeys.ReportedRollbacks + id, Encoding.ASCII.GetBytes(string.Join(' ', reported)));
 
     private const int PageSize = 1000;
     private const int DescribedMax = 10;
