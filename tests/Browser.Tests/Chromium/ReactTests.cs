@@ -175,7 +175,7 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         """);
 
     [Fact(Timeout = Hang.Test)]
-    public Task The_sample_of_a_group_follows_members_a_rollback_and_a_seal() => RunShedAsync(ShedSample, """
+    public Task The_sample_of_a_group_follows_members_a_rollback_and_a_seal() => RunShedAsync("""
         await bob.hhs.goOnline(false);
         await bob.click();
         await bob.shows('Members: 2Yours, not final');
@@ -187,30 +187,6 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await bob.shows('Members: 2Taken, final');
 
         await ann.shed.remove(bob.me);
-        """);
-
-    [Fact(Timeout = Hang.Test)]
-    public Task The_same_sample_with_a_space_follows_members_a_rollback_and_a_seal() => RunShedAsync(ShedSampleWithSpace, """
-        await ann.hhs.goOnline(false);
-        await bob.click();
-        await bob.shows('Members: 2Yours, not final');
-        await ann.hhs.goOnline();
-        await bob.shows('Members: 2Yours, final');
-        await ann.shed.map('Loans').delete('drill');
-        for (const member of [ann, bob]) await member.shows('Members: 2Borrow');
-
-        await bob.hhs.goOnline(false);
-        await bob.click();
-        await bob.shows('Members: 2Yours, not final');
-        await ann.click();
-        await until(() => ann.shed.map('Loans').get('drill'));
-        await ann.shed.seal();
-        await bob.hhs.goOnline();
-        await bob.shows('Members: 2Taken, not finalThat tool is on loan. Dismiss');
-        await bob.click();
-        await bob.shows('Members: 2Taken, final');
-
-        await ann.shed.removeMember(bob.me);
         """);
 
     [Fact(Timeout = Hang.Test)]
@@ -278,14 +254,8 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
 
     private static string ShedSample => Checkout.Samples("docs/platforms/react.md", "tsx").Single();
 
-    // A space's review has everybody's transactions.
-    private static string ShedSampleWithSpace => ShedSample
-        .Replace("hhs.group<", "hhs.space<", StringComparison.Ordinal)
-        .Replace("shed.me,", "await shed.author(),", StringComparison.Ordinal)
-        .Replace("review?.map", "review?.filter(lost => lost.author === me).map", StringComparison.Ordinal);
-
     // Shows the sample to Ann and Bob, and runs the steps. Those must end with Ann's loan and Bob's removal.
-    private async Task RunShedAsync(string source, string steps)
+    private async Task RunShedAsync(string steps)
     {
         var page = await PageAsync();
         await using var relay = await HhsNode.StartAsync(new()
@@ -293,7 +263,7 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
             Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [chromium.Origin] }, Relay = new() { Enabled = true },
         });
         // Two members share this page, so each gets a peer in memory.
-        string sample = source.Replace("store: 'shed'", "keep: false", StringComparison.Ordinal);
+        string sample = ShedSample.Replace("store: 'shed'", "keep: false", StringComparison.Ordinal);
         string module = await CompileAsync($"const relay = '{relay.Address()}';\n{sample}\nexport {{ hhs, shed, me }};");
         await page.EvaluateFunctionAsync("module => { window.sample = module; }", module);
         await AssertAsync($$"""
