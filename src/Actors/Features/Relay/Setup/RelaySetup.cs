@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using Akka.Actor;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Relay;
 using Hhs.Protocols.Relay;
 using Hhs.Replicas;
