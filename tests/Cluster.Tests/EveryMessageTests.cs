@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
@@ -13,6 +12,7 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
@@ -44,7 +44,18 @@ public sealed class EveryMessageTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _cluster = await TestCluster.OfAsync(2);
-        foreach (var create in typeof(HhsNode).GetMethods().Where(IsCreateOfNew)) _targets.Add(Of(await ElsewhereAsync(() => CreateAsync(create))));
+        await AddTargetsAsync<SetHandle>(handle => handle.Object);
+        await AddTargetsAsync<CounterHandle>(handle => handle.Object);
+        await AddTargetsAsync<RegisterHandle>(handle => handle.Object);
+        await AddTargetsAsync<RecordHandle>(handle => handle.Object);
+        await AddTargetsAsync<SequenceHandle>(handle => handle.Object);
+        await AddTargetsAsync<TextHandle>(handle => handle.Object);
+        await AddTargetsAsync<LogHandle>(handle => handle.Object);
+        await AddTargetsAsync<GrowSetHandle>(handle => handle.Object);
+        await AddTargetsAsync<SpaceHandle>(handle => handle.Object, canBePrivate: false);
+        var capabilities = new Dictionary<string, string[]> { ["x"] = ["creator"] };
+        _targets.Add(Of(await ElsewhereAsync(() =>
+            Here.Objects.CreateAsync(CapabilityPayloads.Create(CapabilityType.Ours, SystemRandom.NewSeed(), [Here.PublicKey], capabilities)))));
         _targets.Add(Of(await ElsewhereAsync(async () => (await Here.Objects.CreateTypeScriptSetAsync(new() { Seed = SystemRandom.NewSeed() })).Object)));
 
         var sets = await ElsewhereAsync(async () =>
@@ -67,6 +78,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
         Say<IObjectDelta>(new ObjectMessages.Changes());
         Say<IObjectQuery>(new ObjectMessages.GetTypeId());
         Say<ItemQuery>(new([ItemCondition.Of(new(["Text"]), ItemTest.Equal, "x")], [new(new(["Due"]))]));
+        Say<ContentHash[]>([space.Id]);
         Say<KeyId>(Here.KeyId);
         Say<Literal>("x");
         var person = new MemberSecret(SecretKey.Generate(SystemRandom.Instance));
@@ -212,21 +224,11 @@ public sealed class EveryMessageTests : IAsyncLifetime
         return _values.TryGetValue(type, out object? value) ? value : throw new InvalidOperationException($"a new message has a {type}: say one in {nameof(InitializeAsync)}");
     }
 
-    // Those that make a new object need nothing but the capabilities of a capability object.
-    private static bool IsCreateOfNew(MethodInfo method) => method.Name.StartsWith("Create", StringComparison.Ordinal) && !method.IsDefined(typeof(OverloadResolutionPriorityAttribute))
-        && method.GetParameters().All(parameter => parameter.IsOptional || parameter.ParameterType == typeof(CancellationToken) || parameter.ParameterType == typeof(IReadOnlyDictionary<string, string[]>));
-
-    private async Task<ObjectHandle> CreateAsync(MethodInfo create)
+    private async Task AddTargetsAsync<THandle>(Func<THandle, ObjectHandle> objectOf, bool canBePrivate = true) where THandle : class
     {
-        var task = (Task)create.Invoke(Here, [.. create.GetParameters().Select(parameter => ArgumentOf(parameter.ParameterType))])!;
-        await task;
-        object handle = task.GetType().GetProperty(nameof(Task<int>.Result))!.GetValue(task)!;
-        return (ObjectHandle)handle.GetType().GetProperty(nameof(SetHandle.Object))!.GetValue(handle)!;
+        foreach (bool isPrivate in canBePrivate ? [false, true] : new[] { false })
+            _targets.Add(Of(await ElsewhereAsync(async () => objectOf(await Here.Objects.CreateAsync<THandle>(isPrivate: isPrivate)))));
     }
-
-    private static object? ArgumentOf(Type type) =>
-        type == typeof(IReadOnlyDictionary<string, string[]>) ? new Dictionary<string, string[]> { ["x"] = ["creator"] }
-        : type.IsValueType ? Activator.CreateInstance(type) : null;
 
     private ObjectHandle TargetOf(string type) => _targets.First(target => target.Object.TypeId == type).Object;
 
