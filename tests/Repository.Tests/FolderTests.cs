@@ -8,6 +8,8 @@ public sealed partial class FolderTests
 {
     [Fact]
     [Refuses("src/Model/Hashing/Bad.cs", "using Hhs.Model.Identity;\nnamespace Hhs.Model.Hashing;\nclass Bad(KeyId key);")]
+    [Refuses("src/Model/Hashing/Bad.cs", "namespace Hhs.Model;\nclass Bad { object Empty => Position.Empty; }")]
+    [Refuses("src/Model/Hashing/Bad.cs", "namespace Hhs.Model;\nclass Bad { List<Position> Position; }")]
     [Refuses("src/Model/Hashing/Bad.cs", "namespace Hhs.Model.Hashing;\nclass Bad(DagLog log);")]   // the project imports its namespace
     public void Source_folders_depend_only_on_folders_in_lower_layers()
     {
@@ -146,9 +148,9 @@ public sealed partial class FolderTests
     private static partial Regex Name();
 
     // After a type or a list's first field, before an assignment, or alone in a line of an enum.
-    [GeneratedRegex(@"(\b([A-Z]\w*|bool|byte|int|long|string|void|class|record|struct)|[>\]])\?? (?<name>[A-Z]\w*)|(?<=int \w+, )(?<name>\w+)|(?<![\w.])(?<name>[A-Z]\w*)( = |(?<=\n +\w+),\n)")]
+    [GeneratedRegex(@"(\b([A-Z]\w*|bool|byte|int|long|string|void|class|record|struct)|(?<![= ])[>\]])\?? (?<name>[A-Z]\w*)|(?<=int \w+, )(?<name>\w+)|(?<![\w.])(?<name>[A-Z]\w*)( = |(?<=\n +\w+),\n)")]
     private static partial Regex MemberName();
 
-    [GeneratedRegex(@"(?<![\w.])[A-Z]\w*(?=(\?|\[\])? (?!or |and |is |when |with )[_A-Za-z])")]
+    [GeneratedRegex(@"(?<![\w.])[A-Z]\w*(?=(\?|\[\])? (?!or |and |is |when |with )[_A-Za-z]|(?<=<[\w, ]+)[,>])")]
     private static partial Regex TypeBeforeName();
 }
