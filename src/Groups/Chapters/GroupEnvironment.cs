@@ -21,6 +21,9 @@ internal sealed record GroupEnvironment(
     /// <summary>Returns true if a full disk has refused the latest commit.</summary>
     public Func<bool> IsDiskFull { get; init; } = () => false;
 
+    /// <summary>Tells whether the store may have been restored, so that its sealer must wait.</summary>
+    public SealerWaits Waits { get; init; } = new(UtcNow);
+
     /// <summary>The node's attachments, or null if it has no store for them.</summary>
     public IAttachmentKeeper? Attachments { get; set; }
 

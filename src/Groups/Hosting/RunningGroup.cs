@@ -63,6 +63,7 @@ internal sealed class RunningGroup
             IsChosenPeer = key => host.Setup.IsChosenPeer(key),
             IsFull = () => host.IsFull,
             IsDiskFull = host.Setup.IsDiskFull,
+            Waits = host.Setup.Waits ?? new(() => host.UtcNow),
             Attachments = new AttachmentKeeper(host),
             Push = host.Setup.Push,
             WakeAfter = task => host.Do(new ObjectEffect.Await(task, () => group!.Step())),

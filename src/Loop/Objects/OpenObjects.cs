@@ -94,6 +94,7 @@ internal sealed class OpenObjects(
         IsChosenPeer = key => IsChosenPeer(key),
         Checks = environment.Checks,
         NewGroup = environment.NewGroup ?? (host => new GroupMachine(host)),
+        Waits = environment.Waits,
         IsDiskFull = () => _isDiskFull,
         Scrubber = new(journal, () => loop.Now, (delay, scrub) => loop.Schedule(delay, scrub)),
         OnGroupGeneration = environment.OnGroupGeneration,
@@ -136,6 +137,12 @@ internal sealed class OpenObjects(
     public bool IsSignedOut { get; set; }
 
     public void OnSyncChanged(ContentHash id) => SyncChanged?.Invoke(id);
+
+    /// <summary>Gives each loaded group a step. Any thread may call it.</summary>
+    public void WakeGroups() => loop.Post(() =>
+    {
+        foreach (var driver in _open.Values.OfType<FullCopyDriver>().ToArray()) driver.Machine.Group?.OnTimer();
+    });
 
     public void Log(string message) => log(message);
 

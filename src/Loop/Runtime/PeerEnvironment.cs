@@ -70,6 +70,9 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     /// <summary>Makes the machine of a group, for tests and for tabs that take turns. Null for the plain machine.</summary>
     public Func<IGroupHost, IGroupMachine>? NewGroup { get; init; }
 
+    /// <summary>The waits of the groups that this peer seals, for a simulation that sets them by hand.</summary>
+    public SealerWaits? Waits { get; init; }
+
     /// <inheritdoc cref="ObjectMachineSetup.OnGroupGeneration"/>
     public Action<ContentHash, int?>? OnGroupGeneration { get; init; }
 

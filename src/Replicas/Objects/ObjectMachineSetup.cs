@@ -39,6 +39,9 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
     /// <summary>Returns true for a group that has reached a quota of this relay.</summary>
     public Predicate<ContentHash> IsGroupFull { get; init; } = _ => false;
 
+    /// <summary>The waits of the groups that this node seals. The driver wakes its groups when they change. Null if there are none.</summary>
+    public SealerWaits? Waits { get; init; }
+
     /// <summary>Sends the notifications of the groups that this relay seals. Null if it sends none.</summary>
     public IPushSender? Push { get; init; }
 
