@@ -101,4 +101,7 @@ public enum GroupTroubleKind
 
     /// <summary>An owner has upgraded this space with rules. Open its name again. A cluster must join the group by an invitation.</summary>
     Upgraded,
+
+    /// <summary>The sealer may have been restored, so it waits for the members' devices, at most three days. Writes are kept, but are not final.</summary>
+    Waiting,
 }

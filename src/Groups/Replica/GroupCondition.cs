@@ -36,6 +36,9 @@ internal sealed record GroupCondition
     /// <summary>True if this node is the sealer, or is connected to it.</summary>
     public bool IsSealerConnected { get; init; }
 
+    /// <summary>True if the sealer seals nothing for now, because it may have been restored.</summary>
+    public bool IsSealerWaiting { get; init; }
+
     /// <summary>True if the sealer has contradicted itself. It then seals nothing until an owner's device has repaired the group.</summary>
     public bool HasFork { get; init; }
 
@@ -103,6 +106,7 @@ internal sealed record GroupCondition
             Unsealed = outbox.Count,
             Requests = parts.Wishes.Count + (parts.Forget.IsUnderWay ? 1 : 0),
             IsSealerConnected = parts.Own.IsSealer || sync.Peers.Any(peer => peer.Known is not null && sync.Access.IsSealer(peer)),
+            IsSealerWaiting = parts.Wait.IsWaiting || parts.Wait.WasToldOfWait,
             HasFork = parts.Logs.Forks.Open.Count > 0,
             WithholdsRepair = parts.Takeovers.WithholdsRepair,
             IsAhead = parts.DroppedWrites.DeclinedTerm is not null,

@@ -23,6 +23,7 @@ internal sealed class GroupParts
         Welcomer = new(logs, Own, Secrets, Seeds, Loader);
         BaseWriter = new(logs, Own, Seeds, Loader, Bases);
         Duties = new(logs, Own, Seeds, Reader, Welcomer, BaseWriter, environment);
+        Wait = new(logs, Own, environment);
         Sealer = new(logs, Own, environment);
         Absence = new(logs, Own, environment);
         DroppedWrites = new(logs, Own, Reader, environment);
@@ -35,7 +36,7 @@ internal sealed class GroupParts
         NamedAttachments = new(logs, Holdings, ActiveDevices, environment);
         AttachmentSync = new(logs, Own, Reader, Outbox, SeenAttachments, NamedAttachments, environment);
         Proofs = new(logs, Own, Joining);
-        Sync = new(logs, Own, Proofs, Holdings, lines, AttachmentSync, ActiveDevices, environment);
+        Sync = new(logs, Own, Proofs, Holdings, lines, AttachmentSync, ActiveDevices, Wait, environment);
         Push = new(logs, Own, Holdings, Sync, Sealer, environment);
         Renewal = new(logs, Own, Reader, Loader, BaseWriter, environment);
         Forget = new(logs, Own, Reader, Outbox, BaseWriter);
@@ -76,6 +77,8 @@ internal sealed class GroupParts
     public BaseWriter BaseWriter { get; }
 
     public Duties Duties { get; }
+
+    public RestoreWait Wait { get; }
 
     public GroupSealer Sealer { get; }
 

@@ -117,13 +117,14 @@ internal sealed class GroupReplica : IOutbox
             return;
         }
         Parts.Absence.Advance(Sync.IsLevelWithSealer);
+        Parts.Wait.Advance(Sync.Peers.Where(Sync.HasShownLine), hasPeers: Sync.Peers.Count > 0);
         for (long version = -1; version != Parts.Logs.Version;)
         {
             version = Parts.Logs.Version;
             Parts.Logs.CheckRequests();
             Parts.Wishes.Advance();
             Parts.Joining.Advance();
-            if (Own.IsSealer && !Sync.AwaitsOwnSeals) Parts.Sealer.Run(() => Sync.HasOwnerOnOtherLine || Sync.SealsAlone);
+            if (Own.IsSealer && !Parts.Wait.IsWaiting && !Sync.AwaitsOwnSeals) Parts.Sealer.Run(() => Sync.HasOwnerOnOtherLine || Sync.SealsAlone);
             Parts.Forget.Check();
             if (Read()) Write();
         }
@@ -161,7 +162,7 @@ internal sealed class GroupReplica : IOutbox
         bool hasUnsent = Parts.Outbox.Count > 0 && Parts.PendingWrites.Unsent > 0;
 
         // A sealed admission needs this device's welcome, so an app must not close before that seal.
-        bool awaitsSeal = (Parts.Wishes.Count > 0 || Parts.Forget.IsUnderWay) && Condition is { IsSealerConnected: true, HasFork: false };
+        bool awaitsSeal = (Parts.Wishes.Count > 0 || Parts.Forget.IsUnderWay) && Condition is { IsSealerConnected: true, IsSealerWaiting: false, HasFork: false };
         return hasUnsent || awaitsSeal ? progress with { Untaken = 1 } : progress;
     }
 

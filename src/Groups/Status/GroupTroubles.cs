@@ -25,6 +25,7 @@ internal static class GroupTroubles
         var (condition, sealer) = (replica.Condition, $"the sealer {replica.Roster.Sealer}");
         if (condition.HasFork) return $"{sealer}, which has contradicted itself and pauses until an owner's device is online";
         if (condition.SealerLag == SealerLag.OtherLine) return $"{sealer}, which follows another history of the group";
+        if (condition is { IsSealerWaiting: true, IsSealerConnected: true }) return $"{sealer}, which waits for the members' devices after a restore or crash";
         return condition.IsSealerConnected ? sealer : $"{sealer}, which is not connected";
     }
 
@@ -37,6 +38,7 @@ internal static class GroupTroubles
             string text = $"The sealer is a removed device of {removed.Person.Short}, and can stop the group. Take the group over with another sealer.";
             yield return About([removed.Person], GroupTroubleKind.SealerLeft, text);
         }
+        if (condition.IsSealerWaiting) yield return own.IsSealer ? OwnWaitOf(replica.Parts.Wait) : new(GroupTroubleKind.Waiting, SealerWaits);
         bool isWaiting = condition.Unsealed + condition.Requests > 0;
         if (isWaiting && !condition.IsSealerConnected)
         {
@@ -46,7 +48,7 @@ internal static class GroupTroubles
         string? lag = condition.SealerLag switch
         {
             _ when condition.HasFork || condition.IsAhead => null,
-            SealerLag.Behind when isWaiting => "The sealer lacks changes that were final, and is getting them back.",
+            SealerLag.Behind when isWaiting && !condition.IsSealerWaiting => "The sealer lacks changes that were final, and is getting them back.",
             SealerLag.LacksChapters => "The sealer lacks older changes that this device cannot supply. The group waits until a manager is online.",
             SealerLag.OtherLine => "The sealer follows another history of the group. If that lasts, an owner must take the group over with another sealer.",
             _ => null,
@@ -72,6 +74,14 @@ internal static class GroupTroubles
         }
         if (condition.Undone.HasLost)
             yield return new(GroupTroubleKind.Undone, $"{WentBack} older final writes of yours. This device cannot repeat them: tell an owner.");
+    }
+
+    private static GroupTrouble OwnWaitOf(RestoreWait wait)
+    {
+        KeyId[] people = [.. wait.Missing.Where(reader => reader.Kind == ReaderKind.Device).Select(reader => reader.Person).Distinct()];
+        string awaited = people.Length > 0 ? $"the devices of {GroupPast.Join(people)}" : "guests who may have used an open invitation";
+        return About(people, GroupTroubleKind.Waiting, $"This device seals the group, and may have lost final changes by a restore. It waits for {awaited}, "
+            + "at most three days. Your changes are kept, but are not final. If nothing was lost, you can end the wait.");
     }
 
     private static GroupTrouble About(IEnumerable<KeyId> people, GroupTroubleKind kind, string text) =>
@@ -112,6 +122,9 @@ internal static class GroupTroubles
     }
 
     private const int WritesMax = 1_000;
+
+    private const string SealerWaits = "The sealer may have lost final changes by a restore or crash, and waits for the members' devices to bring them back. "
+        + "That takes at most three days, and its operator can end it. Your changes are kept, but are not final, and nobody can join.";
 
     // The cause is a restore of the relay, or a takeover. A member need not have heard of either.
     private const string WentBack = "The group has gone back to an earlier state, which has undone";

@@ -6,9 +6,10 @@ namespace Hhs.Groups;
 /// <summary>Asks peers for the blocks and pieces that this node lacks, and takes their answers.</summary>
 /// <remarks>
 /// Each peer has at most one unanswered request. Trusted peers take turns, so nothing is downloaded twice, but a slow one holds up the others
-/// only for <see cref="Patience"/>. A stranger is asked only for a roster that no trusted peer has, and holds up nobody.
+/// only for <see cref="Patience"/>. A stranger is asked only for a roster that no trusted peer has, or for this sealer's lost blocks, and holds up nobody.
 /// </remarks>
-internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings holdings, PeerAccess access, RelayRoom room, GroupEnvironment environment)
+internal sealed class Downloader(
+    GroupLogs logs, OwnKeys own, LineChooser lines, Holdings holdings, PeerAccess access, RelayRoom room, GroupEnvironment environment)
 {
     private readonly Dictionary<ContentHash, (PeerId Peer, TimeSpan At)> _refills = [];   // The peer that fills a chapter's new copy, and its last delivery.
     private (ChapterPlace? Place, TimeSpan Until) _awaited;   // How far peers have delivered a dropped chapter, and the end of the wait for more.
@@ -41,6 +42,24 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     /// <summary>Returns true if a peer has something that this node lacks, and has not failed to deliver it.</summary>
     public bool IsBehind(GroupPeer peer) => !peer.IsIgnored && (peer.Asked is not null || RequestFor(peer, holdings.Next, holdings.WantedBases) is not null);
 
+    /// <summary>Returns true if this node has all seals and blocks of a peer that could make it fork, or has found the peer on another branch.</summary>
+    public bool HasShownLine(GroupPeer peer)
+    {
+        if (peer is not { IsIgnored: false, Status.Progress: (var head, { } place) }) return false;
+        if (!Roster.Has(head)) return !HasOtherLine(peer);
+        return place.ChapterId != Roster.Present.Id || place.Count <= logs.Chapters.CountOf(Roster.Present) || peer.Failed.Contains(place.ChapterId);
+    }
+
+    /// <summary>Returns true if a peer that is not trusted has blocks of the next chapter, which this node has sealed and lost.</summary>
+    /// <remarks>The request shows how many blocks this node has, so the peer must show a true seal first, or be past that chapter.</remarks>
+    public bool HasLostBlocks(GroupPeer peer)
+    {
+        if (!own.IsSealer || peer.Known?.Next is null || access.IsTrusted(peer)) return false;
+        var next = holdings.Next;
+        if (next.Sealer != Roster.Sealer || logs.Chapters.HasBranches(next) || IsOnWrongBranch(next) || !HasMoreOf(peer, next)) return false;
+        return HasWhole(peer, next) || (peer.Status!.ChapterSeal is { } seal && seal.Author == next.Sealer && seal.IsSigned);
+    }
+
     public void Take(GroupPeer peer, Blocks blocks, IReadOnlyList<GroupPeer> peers)
     {
         var asked = blocks.IsAnswer ? peer.Asked?.Request : null;
@@ -72,6 +91,7 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     {
         if (peer.Known is null) return null;
         if (HasOtherLine(peer) && room.MayDownloadFrom(peer)) return new GetRoster(KnownSeals(peer.Side?.Roster ?? Roster, peer.SkippedTo));
+        if (HasLostBlocks(peer) && room.MayDownloadFrom(peer)) return new GetChapter(next.Id, logs.Chapters.CountOf(next));
         if (peer.Known.Next is null || !access.IsTrusted(peer)) return null;
         if (HasMoreOf(peer, next) && room.MayDownloadFrom(peer) && !IsFilledByOther(peer, next))
             return new GetChapter(next.Id, logs.Chapters.CountOf(next) - (IsOnWrongBranch(next) ? 1 : 0));
@@ -189,8 +209,7 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     // Returns true if the chapter's copy has changed, or had these blocks already.
     private bool TakeChapter(GroupPeer peer, Blocks blocks)
     {
-        // A removed member could make this node start a chapter's copy again and again, with the blocks that she has kept.
-        if (!access.IsTrusted(peer)) return false;
+        if (!access.IsTrusted(peer) && !HasLostBlocks(peer)) return false;
         if (blocks.Items is not [{ Seal.Body: ChapterSeal first }, ..] || blocks.Items[^1].Seal.Body is not ChapterSeal last) return false;
         var end = new ChapterPlace(first.After.ChapterId, last.Number, blocks.Items[^1].Id);
         if (peer.Known?.Next is { } known && known.ChapterId == end.ChapterId && known.Count < end.Count) peer.Known = peer.Known with { Next = end };
@@ -215,6 +234,8 @@ internal sealed class Downloader(GroupLogs logs, LineChooser lines, Holdings hol
     // Only a seal of the chapter's sealer shows that the copy is on a wrong branch.
     private bool TryStartAgain(GroupPeer peer, Chapter chapter, Block block)
     {
+        // A removed member could make this node start a chapter's copy again and again, with the blocks that she has kept.
+        if (!access.IsTrusted(peer)) return false;
         if (chapter.End is null || block.Seal.Author != chapter.Sealer || !block.Seal.IsSigned || peer.Restarted.Contains(chapter.End.Id)) return false;
         logs.Chapters.StartAgain(chapter);
 

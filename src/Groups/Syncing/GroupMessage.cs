@@ -85,6 +85,12 @@ internal abstract record GroupMessage
 
         public bool IsFull { get; init; }
 
+        /// <summary>True if the sender is the sealer, and waits for lost seals.</summary>
+        public bool IsWaiting { get; init; }
+
+        /// <summary>True if the sender is the sealer, and is fetching lost blocks from a receiver that is not told of its chapters.</summary>
+        public bool WantsBlocks { get; init; }
+
         public Erasure Erasure { get; init; }
 
         /// <summary>True if that erasure has left attachments on this relay, because a node outside the group has uploaded them.</summary>

@@ -26,8 +26,8 @@ internal sealed class GroupPeer(PeerId id, KeyId node, Action<PeerId, byte[]> se
     /// <summary>True if the peer was sent this device's own card, because its roster was cut.</summary>
     public bool HasKeptCard { get; set; }
 
-    /// <summary>True once the peer has shown its progress. A cut roster counts only if the peer had this node's proofs by then.</summary>
-    public bool IsHeard => Known is not null && (!Known.IsCut || _confirmed >= _sentClaims);
+    /// <summary>True once the peer has shown its progress. A cut roster or a wait counts only if the peer had this node's claims by then.</summary>
+    public bool IsHeard => Known is not null && (!(Known.IsCut || Status!.IsWaiting) || _confirmed >= _sentClaims);
 
     /// <summary>The peer's latest status, or null before its first.</summary>
     public GroupMessage.Status? Status { get; set; }
@@ -85,6 +85,12 @@ internal sealed class GroupPeer(PeerId id, KeyId node, Action<PeerId, byte[]> se
 
     /// <summary>The value of <see cref="GroupMessage.Status.WantsToFreeRoom"/> in this node's last status.</summary>
     public bool AskedForReserve { get; set; }
+
+    /// <summary>The value of <see cref="GroupMessage.Status.WantsBlocks"/> in this node's last status.</summary>
+    public bool WasAskedForBlocks => _sentStatus?.WantsBlocks == true;
+
+    /// <summary>The value of <see cref="GroupMessage.Status.IsWaiting"/> in this node's last status.</summary>
+    public bool WasToldOfWait => _sentStatus?.IsWaiting == true;
 
     public bool HasDeclined { get; set; }
 

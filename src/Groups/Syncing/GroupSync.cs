@@ -23,6 +23,7 @@ internal sealed class GroupSync
     private readonly LaterSeals _laterSeals;
     private readonly AttachmentSync _attachments;
     private readonly ActiveDevices _active;
+    private readonly RestoreWait _wait;
     private readonly List<GroupPeer> _peers = [];
     private readonly Dictionary<PeerId, GroupPeer> _byId = [];
     private readonly RecentCache<PeerId, GroupPeer> _departedStrangers = new(DepartedMax);
@@ -31,13 +32,13 @@ internal sealed class GroupSync
 
     public GroupSync(
         GroupLogs logs, OwnKeys own, OwnProofs proofs, Holdings holdings, LineChooser lines, AttachmentSync attachments, ActiveDevices active,
-        GroupEnvironment environment)
+        RestoreWait wait, GroupEnvironment environment)
     {
-        (_proofs, _attachments, _active) = (proofs, attachments, active);
+        (_proofs, _attachments, _active, _wait) = (proofs, attachments, active, wait);
         (_logs, _own, _holdings, _environment) = (logs, own, holdings, environment);
-        (Access, _room) = (new(logs, active, environment), new(logs, environment));
+        (Access, _room) = (new(logs, active, environment), new(logs, wait, environment));
         _rosterAccess = new(logs, Access, environment);
-        _downloader = new(logs, lines, holdings, Access, _room, environment);
+        _downloader = new(logs, own, lines, holdings, Access, _room, environment);
         _uploader = new(logs, Access, environment);
         _laterSeals = new(logs, Access, _downloader, environment);
         logs.Switched += (_, _) => AskAgain();
@@ -67,8 +68,10 @@ internal sealed class GroupSync
     public bool HasOwnerOnOtherLine =>
         _peers.Exists(peer => peer.Known is { } known && (known.IsCut || !_logs.Roster.Has(known.Head)) && Access.RightOf(peer) == Right.Own);
 
-    /// <summary>True if this node is the sealer, or is connected to it and has the same seals.</summary>
-    public bool IsLevelWithSealer => _own.IsSealer || _peers.Exists(peer => Access.IsSealer(peer) && peer.Known == _holdings.Progress);
+    /// <summary>True if this node is the sealer, or is connected to it and has the same seals. A waiting sealer may lack some.</summary>
+    public bool IsLevelWithSealer => _own.IsSealer
+        ? !_wait.IsWaiting
+        : _peers.Exists(peer => Access.IsSealer(peer) && peer.Known == _holdings.Progress && !peer.Status!.IsWaiting);
 
     /// <summary>True if the sealer or a chosen relay has no room for further writes.</summary>
     public bool IsRelayFull => _peers.Exists(peer => peer.Status is { IsFull: true } && IsSealerOrRelay(peer));
@@ -119,6 +122,9 @@ internal sealed class GroupSync
         }
     }
 
+    /// <inheritdoc cref="Downloader.HasShownLine"/>
+    public bool HasShownLine(GroupPeer peer) => _downloader.HasShownLine(peer);
+
     /// <summary>Asks the peers again for the lines and chapters that this node did not want or get.</summary>
     public void AskAgain()
     {
@@ -166,21 +172,24 @@ internal sealed class GroupSync
         var news = (_logs.Forks.Version, _environment.IsFull(), missingBases, Erasure, _attachments.WantsList, _holdings.First.Start, _proofs.Version);
         var full = _holdings.Progress;
         bool hasSealer = _peers.Exists(peer => Access.IsSealer(peer) && IsTaking(peer));
+        bool withholdsEntries = _logs.Entries.List.Count > 0 && _wait.WithholdsEntries;
         foreach (var peer in _peers.Where(peer => !peer.IsIgnored))
         {
             bool isTrusted = Access.IsTrusted(peer);
             var own = isTrusted ? full : RosterFor(peer);
             if (own != peer.Told && (_own.IsSealer || !_holdings.IsDevice)) _uploader.Push(peer, own);
             if (peer.AskedForReserve != NeedsReserveOf(peer)) AskForReserve(peer);
+            peer.NeedsStatus |= peer.WasToldOfWait != _wait.IsWaiting || peer.WasAskedForBlocks != _downloader.HasLostBlocks(peer);
             bool mustConfirm = peer.Received - peer.ReceivedAsTold >= GroupPeer.ConfirmBytes;
             if (own != peer.Told || peer.NeedsStatus || mustConfirm || news != _announced) SendStatus(peer, own);
             if (!isTrusted || peer.Known is null) continue;
+            if (Access.IsSealer(peer)) _wait.OnSealerStatus(peer.Status!.IsWaiting);
             if (peer is { Known.IsCut: true, IsHeard: true, HasKeptCard: false }) SendKeptCard(peer);
             if (peer.Known.Head == own.Head && !Access.IsDevice(peer)) _attachments.Advance(peer);
             _uploader.ForwardRequests(peer, own);
 
             // While the sealer is connected, the others get the entries from it, with their seals.
-            if (!hasSealer || Access.IsSealer(peer)) _uploader.ForwardEntries(peer, own);
+            if (Access.IsSealer(peer) || !(hasSealer || withholdsEntries)) _uploader.ForwardEntries(peer, own);
         }
         _announced = news;
 
@@ -191,8 +200,8 @@ internal sealed class GroupSync
     /// <summary>Returns true if a trusted peer has stored all blocks and pending entries of this node.</summary>
     public bool HasDelivered(GroupPeer peer)
     {
-        // A removed device has nothing that a peer would take, and is not told of the peer's chapters.
-        if (_own.WasRemoved && !_own.IsSealer && _logs.Requests.List.Count == 0) return peer.Known?.Head == _logs.Roster.Head.Id;
+        // A removed device is not told of the peer's chapters, and only a restored sealer takes anything from it.
+        if (_own.WasRemoved && !_own.IsSealer && _logs.Requests.List.Count == 0) return peer.Known?.Head == _logs.Roster.Head.Id && !peer.Status!.WantsBlocks;
         if (peer.Known != _holdings.Progress || peer.RetryAt is not null || !Access.IsTrusted(peer)) return false;
         var (requests, entries) = (_logs.Requests.List, _logs.Entries.List);
         if (requests.After(peer.Forwarded.Request).Any() || entries.After(peer.Forwarded.Entry).Any()) return false;
@@ -252,7 +261,7 @@ internal sealed class GroupSync
         Verify(peer, status.Passes, peer.ProvedPasses);
 
         // The peer waits for the answer, even if its proofs get it nothing.
-        peer.NeedsStatus |= peer.Told is { IsCut: true } && status.ClaimsMoreThan(peer.Status);
+        peer.NeedsStatus |= (peer.Told is { IsCut: true } || _wait.IsWaiting) && status.ClaimsMoreThan(peer.Status);
         if (peer.Node == _awaitedNode) _awaitedNode = null;
         peer.Confirm(status.Received);
         NoteDevice(peer);
@@ -313,16 +322,26 @@ internal sealed class GroupSync
             case Attachments named: _attachments.Receive(peer, named, Access); break;
             case Unsealed unsealed: OnUnsealed(peer, unsealed.Entries); break;
             case PushRequest or PushReply or Seen: PushMessageReceived?.Invoke(peer, message); break;
-            case Blocks blocks:
-                var (version, head) = (_logs.Version, _logs.Roster.Head.Id);
-                _downloader.Take(peer, blocks, _peers);
-                if (_logs.Version != version) _laterSeals.OnDelivered(hasRosterChanged: _logs.Roster.Head.Id != head);
-
-                // A relay needs no confirmation, but a device wants to know when it may go offline.
-                peer.NeedsStatus |= Access.IsDevice(peer);
-                break;
+            case Blocks blocks: OnBlocks(peer, blocks); break;
         }
     }
+
+    private void OnBlocks(GroupPeer peer, Blocks blocks)
+    {
+        var (version, head, tip) = (_logs.Version, _logs.Roster.Head.Id, PresentTip);
+        _downloader.Take(peer, blocks, _peers);
+
+        // A relay needs no confirmation, but a device wants to know when it may go offline.
+        peer.NeedsStatus |= Access.IsDevice(peer);
+        if (_logs.Version == version) return;
+
+        var roster = _logs.Roster;
+        _laterSeals.OnDelivered(hasRosterChanged: roster.Head.Id != head);
+        bool hasNewSeal = roster.Head.Id == head ? PresentTip != tip : roster.Has(head) && roster.Head != roster.Reigns[^1];
+        if (_own.IsSealer && hasNewSeal) _wait.OnLostSeal();
+    }
+
+    private ChapterPlace PresentTip => _logs.Chapters.Of(_logs.Roster.Present).Tip;
 
     private void OnUnsealed(GroupPeer peer, GroupEntry[] entries)
     {
@@ -336,7 +355,7 @@ internal sealed class GroupSync
         }
 
         // The sealer's seal is its confirmation.
-        bool sealsAtOnce = _own.IsSealer && _logs.Forks.Open.Count == 0 && entries[0].Body is ChapterEntry;
+        bool sealsAtOnce = _own.IsSealer && !_wait.IsWaiting && _logs.Forks.Open.Count == 0 && entries[0].Body is ChapterEntry;
         peer.NeedsStatus |= peer.HasDeclined || !sealsAtOnce;
     }
 
@@ -356,6 +375,8 @@ internal sealed class GroupSync
             Received = peer.Received,
             HasDeclined = peer.HasDeclined,
             IsFull = _environment.IsFull(),
+            IsWaiting = _wait.IsWaiting,
+            WantsBlocks = _downloader.HasLostBlocks(peer),
         };
         peer.SendStatus(own.IsCut ? status : status with
         {

@@ -14,7 +14,7 @@ internal static class MessageCodec
         foreach (var seal in new[] { status.HeadSeal, status.Takeover, status.ChapterSeal }) writer.Bytes(seal is null ? [] : seal.Bytes.Span);
         writer.Int(status.FirstChapter).List(status.Forks, fork => fork.Write(writer));
         foreach (var proofs in new[] { status.Proofs, status.Passes }) writer.List(proofs, proof => writer.Key(proof.Member).Fixed(proof.Signature.Span));
-        writer.Flag(status.WantsToFreeRoom).Flag(status.WantsAttachments);
+        writer.Flag(status.WantsToFreeRoom).Flag(status.WantsAttachments).Flag(status.IsWaiting).Flag(status.WantsBlocks);
         return writer.Long(status.Received).Flag(status.HasDeclined).Flag(status.IsFull).Byte((int)status.Erasure).Flag(status.HasSparedFiles).ToArray();
     }
 
@@ -141,6 +141,8 @@ internal static class MessageCodec
             Passes = ReadProofs(reader),
             WantsToFreeRoom = reader.Flag(),
             WantsAttachments = reader.Flag(),
+            IsWaiting = reader.Flag(),
+            WantsBlocks = reader.Flag(),
             Received = reader.Long(),
             HasDeclined = reader.Flag(),
             IsFull = reader.Flag(),

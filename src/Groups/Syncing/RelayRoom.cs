@@ -5,7 +5,7 @@ namespace Hhs.Groups;
 /// A relay cannot tell which transactions delete. So a device that says it deletes may write into a reserve, and a new base frees that again.
 /// Each higher right has a larger reserve, so a member who uses hers up cannot stop a manager's deletions.
 /// </remarks>
-internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
+internal sealed class RelayRoom(GroupLogs logs, RestoreWait wait, GroupEnvironment environment)
 {
     private long _downloaded;
 
@@ -36,7 +36,9 @@ internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
     }
 
     /// <summary>Returns true if the relay may download more blocks. A full one takes only a few, so that it still learns of a takeover.</summary>
-    public bool MayDownloadFrom(GroupPeer peer) => !environment.IsFull() || _downloaded + (peer.Side?.Bytes ?? 0) < DownloadBytesMax;
+    /// <remarks>A waiting sealer also takes its lost seals, for which it once had room.</remarks>
+    public bool MayDownloadFrom(GroupPeer peer) =>
+        !environment.IsFull() || _downloaded + (peer.Side?.Bytes ?? 0) < DownloadBytesMax || (wait.IsWaiting && IsOnSealersLine(peer));
 
     /// <summary>Returns true if the relay may download another piece of a base. It may have learned of the base before it became full.</summary>
     public bool MayDownload(Request.Base request) => !environment.IsFull() || HasRoomForPieceOf(request);
@@ -60,6 +62,9 @@ internal sealed class RelayRoom(GroupLogs logs, GroupEnvironment environment)
 
     // Null while the disk is full, so that no reserve has room.
     private long? FullAt => logs.Diary.Find(Note.FullAt) is { } note ? new FieldReader(note).Long() : null;
+
+    private bool IsOnSealersLine(GroupPeer peer) =>
+        Roster.Has(peer.Status!.Progress.Head) || (peer.Status.HeadSeal is { Body: RosterSeal } seal && seal.Author == Roster.Sealer && seal.IsSigned);
 
     private bool HasReserveFor(KeyId device) => Bytes + logs.Entries.List.Bytes < FullAt + ReserveOf(Roster.PowerAt(device, Roster.Head.Number));
 

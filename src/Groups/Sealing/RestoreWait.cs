@@ -1,0 +1,121 @@
+using Hhs.Replicas;
+
+namespace Hhs.Groups;
+
+/// <summary>Keeps a sealer that may have been restored from sealing, until the members' devices have brought its lost seals back.</summary>
+/// <remarks>
+/// The store begins the wait of all its groups, and a lost seal begins that of one group. It ends with its time, by the operator, by a later takeover,
+/// or once no device is missing. The end is stored, because the sealer's next seal may open a link. Source: docs/protocol/groups.md#restores.
+/// </remarks>
+internal sealed class RestoreWait
+{
+    private readonly GroupLogs _logs;
+    private readonly OwnKeys _own;
+    private readonly GroupEnvironment _environment;
+    private long _storeWaitId;   // The store's latest wait that this group has begun.
+    private SealerWait? _wait;
+
+    public RestoreWait(GroupLogs logs, OwnKeys own, GroupEnvironment environment)
+    {
+        (_logs, _own, _environment) = (logs, own, environment);
+        if (logs.Diary.Find(Note.RestoreWait) is not { } note) return;
+        var reader = new FieldReader(note);
+        _storeWaitId = reader.Long();
+        if (!reader.Flag()) return;
+        _wait = new(reader.Long(), reader.Flag(), DateTimeOffset.FromUnixTimeSeconds(reader.Long()), TimeSpan.FromMilliseconds(reader.Long()));
+    }
+
+    /// <summary>True if this node is the sealer, and waits.</summary>
+    public bool IsWaiting => _wait is not null && _own.IsSealer;
+
+    /// <summary>True if another node is the sealer, and was waiting at the last contact.</summary>
+    public bool WasToldOfWait => _logs.Diary.Find(Note.SealerWaits) is { } note && ContentHash.FromDigest(note.Span) == Roster.Reigns[^1].Id;
+
+    /// <summary>The time after which the wait ends at the latest.</summary>
+    public TimeSpan Left => IsWaiting ? Waits.Left(_wait!) : TimeSpan.Zero;
+
+    /// <summary>The devices that have not shown their line, and the open links, by which a guest may have joined unseen.</summary>
+    public IEnumerable<Reader> Missing => IsWaiting ? Roster.Readers.Where(IsMissing) : [];
+
+    /// <summary>True while the sealer passes no unsealed entry on, because a manager may still bring a lost removal.</summary>
+    /// <remarks>A sealing device never counts for its own person, because it has lost her removals too.</remarks>
+    public bool WithholdsEntries =>
+        IsWaiting && _wait!.IsLong && Roster.Members.Any(member => member.Right >= Right.Manage && !member.Readers.Exists(IsShown));
+
+    /// <summary>Begins or ends the wait. Call it before sealing.</summary>
+    /// <param name="shown">The peers of which this node has all seals and blocks, or which are on another branch.</param>
+    /// <param name="hasPeers">True if any peer is connected.</param>
+    public void Advance(IEnumerable<GroupPeer> shown, bool hasPeers)
+    {
+        if (!_own.IsSealer) return;
+        BeginStoreWait();
+        if (_wait is null) return;
+        foreach (var key in shown.SelectMany(peer => peer.Keys).Where(key => Roster.FindReader(key) is { IsIn: true } reader && !IsShown(reader)))
+            _logs.Diary.Put(Note.ShownLine, key.Hash, default);
+
+        var left = Left;
+        if (left == TimeSpan.Zero || HasLaterTakeover(_wait) || !Missing.Any()) Begin(null);
+
+        // A timer keeps the group loaded, so an idle group sets none.
+        else if (hasPeers || _logs.Entries.List.Count + _logs.Requests.List.Count > 0)
+            _environment.HasCome(_environment.Elapsed() + (left < SleepMax ? left : SleepMax));
+    }
+
+    /// <summary>Handles a peer's seal that this node has signed, and that has extended its line. Only a restore loses one.</summary>
+    public void OnLostSeal()
+    {
+        BeginStoreWait();
+        if (Waits.Proved is var proved && Waits.Left(proved) > TimeSpan.Zero && proved != _wait) Save(Longer(proved));
+    }
+
+    /// <summary>Notes the sealer's word, so that a device can also explain the wait while it is offline.</summary>
+    public void OnSealerStatus(bool isWaiting)
+    {
+        if (!isWaiting) _logs.Diary.Remove(Note.SealerWaits);
+        else if (!WasToldOfWait) _logs.Diary.Put(Note.SealerWaits, default, Roster.Reigns[^1].Id.ToBytes());
+    }
+
+    private Roster Roster => _logs.Roster;
+
+    private SealerWaits Waits => _environment.Waits;
+
+    private bool IsShown(Reader reader) => reader.IsIn && _logs.Diary.Has(Note.ShownLine, reader.Key.Hash);
+
+    private bool IsMissing(Reader reader) => reader.Kind switch
+    {
+        ReaderKind.Device => !IsShown(reader) && _own.Find(reader.Key) is null,
+        ReaderKind.Link => reader is { IsOpen: true, UsesLeft: > 0 },
+        _ => false,
+    };
+
+    private bool HasLaterTakeover(SealerWait wait) => Roster.Reigns is [_, .., var takeover] && takeover.Time >= wait.StartedAt.ToUnixTimeSeconds();
+
+    private void BeginStoreWait()
+    {
+        if (Waits.Current is not { } current || current.Id == _storeWaitId) return;
+        _storeWaitId = current.Id;
+        Begin(Longer(current));
+    }
+
+    // A crash must not shorten the wait that a lost seal has begun.
+    private SealerWait Longer(SealerWait next) =>
+        _wait is { } former && Waits.Left(former) > Waits.Left(next) ? next with { IsLong = former.IsLong || next.IsLong, EndsAt = former.EndsAt } : next;
+
+    private void Begin(SealerWait? wait)
+    {
+        foreach (var (device, _) in _logs.Diary.All(Note.ShownLine)) _logs.Diary.Remove(Note.ShownLine, device);
+        Save(wait);
+    }
+
+    private void Save(SealerWait? wait)
+    {
+        _wait = wait;
+        var writer = new FieldWriter().Long(_storeWaitId).Flag(wait is not null);
+        if (wait is var (id, isLong, startedAt, endsAt))
+            writer.Long(id).Flag(isLong).Long(Math.Max(0, startedAt.ToUnixTimeSeconds())).Long((long)endsAt.TotalMilliseconds);
+        _logs.Diary.Put(Note.RestoreWait, default, writer.ToArray());
+    }
+
+    // A timer does not run while a device sleeps.
+    private static readonly TimeSpan SleepMax = TimeSpan.FromHours(1);
+}
