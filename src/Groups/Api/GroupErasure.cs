@@ -9,13 +9,15 @@ internal static class GroupErasure
 {
     /// <summary>Makes all nodes erase everything but the present items. It returns when this device and the sealer have done so.</summary>
     /// <param name="group">The group's object.</param>
+    /// <param name="timeout">The longest wait.</param>
     /// <param name="cancel">Cancels the wait. The request stays queued.</param>
     /// <returns>Sentences about the copies that the call cannot reach.</returns>
-    /// <exception cref="HhsException">This device is no owner's, or the work is not done within a minute. In the second case it goes on.</exception>
-    public static async Task<IReadOnlyList<string>> ForgetAsync(ObjectHandle group, CancellationToken cancel)
+    /// <exception cref="HhsException">This device is no owner's, or the work is not done in time. In the second case it goes on.</exception>
+    public static async Task<IReadOnlyList<string>> ForgetAsync(ObjectHandle group, TimeSpan timeout, CancellationToken cancel)
     {
         var needed = await group.WithNotesAsync(notes => FindNeededElsewhereAsync(group, notes.Host, cancel)).ConfigureAwait(false);
-        await new GroupWait(group, new GroupMessages.Forget { NeededElsewhere = needed }).RunAsync(ticket: null, cancel).ConfigureAwait(false);
+        var wait = new GroupWait(group, new GroupMessages.Forget { NeededElsewhere = needed }) { Timeout = timeout };
+        await wait.RunAsync(ticket: null, cancel).ConfigureAwait(false);
         return (await group.AskAsync<GroupMessages.Unreached>(new GroupMessages.GetUnreached(), null, cancel).ConfigureAwait(false)).Sentences;
     }
 

@@ -61,6 +61,12 @@ internal sealed class RestoreWait
             _environment.HasCome(_environment.Elapsed() + (left < SleepMax ? left : SleepMax));
     }
 
+    /// <summary>Ends the wait on the user's word. A device with lost seals that comes later is then on another branch.</summary>
+    public void Resume()
+    {
+        if (IsWaiting) Begin(null);
+    }
+
     /// <summary>Handles a peer's seal that this node has signed, and that has extended its line. Only a restore loses one.</summary>
     public void OnLostSeal()
     {

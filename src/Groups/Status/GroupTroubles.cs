@@ -81,7 +81,7 @@ internal static class GroupTroubles
         KeyId[] people = [.. wait.Missing.Where(reader => reader.Kind == ReaderKind.Device).Select(reader => reader.Person).Distinct()];
         string awaited = people.Length > 0 ? $"the devices of {GroupPast.Join(people)}" : "guests who may have used an open invitation";
         return About(people, GroupTroubleKind.Waiting, $"This device seals the group, and may have lost final changes by a restore. It waits for {awaited}, "
-            + "at most three days. Your changes are kept, but are not final. If nothing was lost, you can end the wait.");
+            + "at most three days. Your changes are kept, but are not final. If nothing was lost, resume the group.");
     }
 
     private static GroupTrouble About(IEnumerable<KeyId> people, GroupTroubleKind kind, string text) =>

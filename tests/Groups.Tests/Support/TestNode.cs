@@ -21,6 +21,7 @@ internal sealed class TestNode : IWriteObserver
             IsChosenPeer = network.IsRelay,
             IsFull = () => IsFull,
             Warn = Warnings.Add,
+            Waits = new(() => network.UtcNow, () => network.Elapsed),
         };
         Restart();
     }
@@ -83,8 +84,23 @@ internal sealed class TestNode : IWriteObserver
         Pending.Clear();
         Review.Clear();
         Verdicts.Clear();
+        Environment.Waits.OnStarted();
         Replica = GroupReplica.TryOpen(_network.Create, Store, this, Environment, snapshot, out var why) ?? throw new InvalidOperationException(why.Detail);
         Opened?.Invoke();
+        Advance();
+    }
+
+    /// <summary>Starts from a backup, and notices that, as after <c>hhs restore</c>. <see cref="Restart"/> is a restore that goes unnoticed.</summary>
+    public void Restore(MemoryGroupStore backup)
+    {
+        Environment.Waits.Declare();
+        Restart(backup);
+    }
+
+    /// <summary>Ends the wait after a restore, as the operator does.</summary>
+    public void Resume()
+    {
+        Environment.Waits.Resume();
         Advance();
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Hhs.Groups;
+using Hhs.Replicas;
 
 namespace Hhs.Node;
 
@@ -63,7 +64,8 @@ internal static class GroupRepairCommands
     private static async Task ForgetAsync(Report report, SealerContact contact, CancellationToken cancel)
     {
         const string Done = "the deleted and overwritten items are erased";
-        var unreached = await GroupErasure.ForgetAsync(contact.Group, cancel);
+        bool isWaiting = await GroupFinality.FindWaitingAsync(contact.Group, cancel) is not null;
+        var unreached = await GroupErasure.ForgetAsync(contact.Group, isWaiting ? contact.SealTimeout : GroupWait.DefaultTimeout, cancel);
         report.Write(
             () => new JsonObject { ["done"] = Done, ["unreached"] = JsonLine.Array(unreached, sentence => sentence) },
             () => string.Join('\n', [Done, .. unreached.Select(Report.Visible)]));

@@ -27,7 +27,9 @@ internal static class AccessInvitationJoin
         while (await Task.WhenAny(joining, Task.Delay(PollInterval, cancel)) != joining)
         {
             cancel.ThrowIfCancellationRequested();
-            if (!await syncNode.CheckAsync(handle, await handle.ProgressAsync(cancel), timeout)) continue;
+            var progress = await handle.ProgressAsync(cancel);
+            bool isShutOut = progress.IsSynced && await GroupFinality.FindWaitingAsync(handle, cancel) is { Access: MemberAccess.None };
+            if (!isShutOut && !await syncNode.CheckAsync(handle, progress, timeout)) continue;
             await cancellation.CancelAsync();
             await RequireAccessAsync(handle, accessKey, timeout, cancel);
             joining = Task.CompletedTask;

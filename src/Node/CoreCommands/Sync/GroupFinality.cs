@@ -6,7 +6,7 @@ namespace Hhs.Node;
 /// <summary>The parts of a sync that only a group has: the wait for the sealer, and the troubles that explain a timeout.</summary>
 internal static class GroupFinality
 {
-    /// <summary>Waits while this device's writes or requests are not final, and the sealer is connected. Returns true if it had to wait.</summary>
+    /// <summary>Waits while this device's writes or requests are not final, and a connected sealer seals. Returns true if it had to wait.</summary>
     /// <exception cref="CommandException">The connected sealer has not sealed them in time.</exception>
     public static async Task<bool> WaitAsync(HhsNode node, GroupHandle group, SearchTimeout timeout, CancellationToken cancel)
     {
@@ -15,10 +15,19 @@ internal static class GroupFinality
             var status = await group.StatusAsync(cancel);
             if (FindUnsealed(status) is not { } unsealed) return hasWaited;
             // Another peer can answer before the sealer has connected.
-            if (!await SealerContact.IsReachableAsync(node, status, cancel) && !timeout.IsDialling(status.Sealer)) return hasWaited;
+            bool isReachable = await SealerContact.IsReachableAsync(node, status, cancel);
+            if (isReachable ? GroupText.IsWaiting(status) : !timeout.IsDialling(status.Sealer)) return hasWaited;
             if (await timeout.HasExpiredAsync()) throw TimeoutError(status, $"{unsealed} not final in time");
             await Task.Delay(PollInterval, cancel);
         }
+    }
+
+    /// <summary>Returns the status of a group whose sealer waits after a restore, and otherwise null.</summary>
+    public static async Task<GroupStatus?> FindWaitingAsync(ObjectHandle handle, CancellationToken cancel)
+    {
+        if (!await GroupHandle.IsGroupAsync(handle, cancel)) return null;
+        var status = await new GroupHandle(handle).StatusAsync(cancel);
+        return GroupText.IsWaiting(status) ? status : null;
     }
 
     /// <summary>Explains a timeout by the troubles of a group, such as a relay that is too old. Without any, and for other objects, it returns.</summary>
@@ -33,7 +42,8 @@ internal static class GroupFinality
     /// <summary>Warns of writes or requests that are not final, and of the group's troubles.</summary>
     public static void Warn(GroupStatus status, Action<string> warn)
     {
-        if (FindUnsealed(status) is { } unsealed) warn($"{unsealed} not final yet: sync again when the sealer {status.Sealer} is online");
+        string moment = GroupText.IsWaiting(status) ? "after the sealer's wait" : $"when the sealer {status.Sealer} is online";
+        if (FindUnsealed(status) is { } unsealed) warn($"{unsealed} not final yet: sync again {moment}");
         foreach (string trouble in GroupText.WarningsOf(status)) warn(trouble);
     }
 

@@ -149,13 +149,13 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
     // A stronger goal is impossible, because other peers may connect and write at any time.
     private async Task<(ObjectProtocol.Status Status, bool IsTaken)> SyncAsync(ObjectHandle handle, SearchTimeout timeout, CancellationToken cancel)
     {
-        var (last, isShared, hasTimedOut, isOutsider) = (default(SyncProgress), false, false, false);
+        var (last, isShared, hasTimedOut, hasNothingToSend) = (default(SyncProgress), false, false, false);
         var wait = new SyncWait(SyncGoal.Both) { ShouldStopAsync = ShouldStopAsync };
         ObjectProtocol.Status status;
         bool isConfirmed;
         do (isConfirmed, status) = (await wait.WaitAsync(handle, cancel), await handle.StatusAsync(cancel));
         while (!hasTimedOut && status.Part is { IsWholeComing: true });
-        if (isOutsider) return (status, true);
+        if (hasNothingToSend) return (status, true);
         if (!hasTimedOut || last.IsSynced) return (status, isConfirmed);
         if (await FindIncompatibilityAsync(handle.Id) is { } incompatibility)
             throw new CommandException(ExitCode.Failed, $"{incompatibility}. 'hhs original {handle.Id.Short}' shows which version this device follows");
@@ -168,9 +168,11 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         async Task<bool> ShouldStopAsync(SyncProgress progress)
         {
             (last, isShared) = (progress, isShared || progress.Peers + progress.Unheard > 0);
-            // The peers of a group take nothing from a device that is no member, so they never confirm it.
-            isOutsider = progress.IsSynced && await handle.StatusAsync(cancel) is { IsGroup: true, Access: < MemberAccess.Read };
-            if (isOutsider) return true;
+            // The peers of a group take nothing from a device that is no member, so they never confirm it. A waiting sealer may keep its writes back.
+            hasNothingToSend = progress.IsSynced
+                && (await handle.StatusAsync(cancel) is { IsGroup: true, Access: < MemberAccess.Read }
+                    || await GroupFinality.FindWaitingAsync(handle, cancel) is { IsSealer: true, Unsent: > 0 });
+            if (hasNothingToSend) return true;
             return hasTimedOut = await CheckAsync(handle, progress, timeout);
         }
     }

@@ -76,16 +76,19 @@ internal sealed record SealerContact(HhsNode Node, ObjectHandle Group, TimeSpan 
     {
         var (calls, timeout) = (new GroupHandle(group), context.Settings.Objects.FetchTimeout);
         var status = await calls.StatusAsync(cancel);
-        if ((await node.Peers.ListAsync(cancel)).Count == 0) return status.IsSealer ? timeout : TimeSpan.Zero;
+        bool hasPeers = (await node.Peers.ListAsync(cancel)).Count > 0;
+        if (!hasPeers && !GroupText.IsWaiting(status)) return status.IsSealer ? timeout : TimeSpan.Zero;
         bool isReachable = await IsReachableAsync(node, status, cancel);
         var wait = new SyncWait(SyncGoal.WeHaveTheirs)
         {
             Timeout = timeout,
             TimeoutWithoutPeers = isReachable && !status.IsSealer ? timeout : Grace,
         };
-        bool isSynced = await wait.WaitAsync(group, cancel);
-        foreach (string trouble in GroupText.WarningsOf(await calls.StatusAsync(cancel))) context.Report.Warn(trouble);
-        return status.IsSealer || (isReachable && isSynced) ? timeout : Grace;
+        bool isSynced = hasPeers && await wait.WaitAsync(group, cancel);
+        status = await calls.StatusAsync(cancel);
+        foreach (string trouble in GroupText.WarningsOf(status)) context.Report.Warn(trouble);
+        bool maySeal = status.IsSealer || (isReachable && isSynced);
+        return maySeal && !GroupText.IsWaiting(status) ? timeout : Grace;
     }
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);

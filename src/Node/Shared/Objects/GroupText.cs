@@ -16,6 +16,9 @@ internal static class GroupText
             .Select(trouble => Report.Visible(trouble.Text)),
     ];
 
+    /// <summary>Returns true if the sealer waits after a restore. That can take days, so no command waits for a seal then.</summary>
+    public static bool IsWaiting(GroupStatus status) => status.Troubles.Any(trouble => trouble.Kind == GroupTroubleKind.Waiting);
+
     /// <summary>Returns the start of a sentence, such as "2 requests are".</summary>
     public static string RequestsAre(int count) => count == 1 ? "1 request about members is" : $"{count} requests about members are";
 

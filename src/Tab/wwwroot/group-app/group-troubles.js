@@ -41,6 +41,9 @@ const notices = {
     h('p', {}, 'Other members use a newer version. Reload the page. If this stays, tell the person who runs the site.'),
     button('Reload', reloadNewest, 'button')),
   upgraded: () => null,   // upgradeNotice has it
+  waiting: () => notice('The server is checking for lost changes',
+    h('p', {}, 'It was restored or has crashed, and waits until each member has opened the app, at most three days. Nobody can join meanwhile.'),
+    h('p', {}, 'Your changes wait, and are not lost. The person who runs the site can end the wait.')),
 };
 
 /** @param {Group} group */
