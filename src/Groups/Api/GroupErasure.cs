@@ -21,6 +21,10 @@ internal static class GroupErasure
         return (await group.AskAsync<GroupMessages.Unreached>(new GroupMessages.GetUnreached(), null, cancel).ConfigureAwait(false)).Sentences;
     }
 
+    /// <summary>Works like the other overload, and waits a minute.</summary>
+    public static Task<IReadOnlyList<string>> ForgetAsync(ObjectHandle group, CancellationToken cancel) =>
+        ForgetAsync(group, GroupWait.DefaultTimeout, cancel);
+
     // The relay may have the only copy of a large file, and another group, such as a copy of this one, may not have reached that relay.
     private static async Task<ContentHash[]> FindNeededElsewhereAsync(ObjectHandle group, IPersonHost host, CancellationToken cancel)
     {
