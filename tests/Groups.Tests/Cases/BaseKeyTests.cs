@@ -78,6 +78,7 @@ public sealed class BaseKeyTests
         foreach (var device in away.Append(mia)) _network.Disconnect(device);
         Ann.Remove(mia);
         Relay.Restart(ofRelay);
+        Relay.Resume();
         _network.Connect(Ann, Relay);
         while (Relay.Roster.Head.Id != Ann.Roster.Head.Id) Assert.True(_network.DeliverOne());
         _network.Disconnect(Ann);

@@ -1,5 +1,4 @@
 using Hhs.Model;
-using Hhs.Model.Json;
 
 namespace Hhs.Groups.Tests;
 
@@ -12,12 +11,12 @@ public sealed class RestoredRelayTests
     public void Edits_keep_their_final_order()
     {
         var (bob, cy, dee) = (_network.Join("bob1"), _network.Join("cy1"), _network.Join("dee1"));
-        bob.Take("date", "undecided");
         var backup = BackUp(Ann, dee);
-        Edit(bob, "monday");
+        bob.Take("date", "monday");
         bob.Take("insult");
+        bob.Free("date");
         _network.Settle();
-        Edit(cy, "friday");
+        cy.Take("date", "friday");
         bob.Free("insult");
         Restore(backup);
 
@@ -26,8 +25,6 @@ public sealed class RestoredRelayTests
 
         AssertHealed(["date", "later"], Ann, bob, cy, dee);
         Assert.Equal("friday", Ann.Final!["Seats"]!.Items.First(item => item.Key == "date").Value.Text("note"));
-
-        static void Edit(TestNode device, string note) => device.Write([], GroupPayloads.Update("date", Literal.Map.Of(("note", note))));
     }
 
     [Theory]

@@ -37,6 +37,7 @@ public sealed class RestoredSealerTests
         _network.Sync(_network.Relay);
         Restore(backup);
         _network.Sync(_network.Relay, Ann);
+        Ann.Resume();
 
         bob.Take("b");
         _network.Settle();

@@ -208,6 +208,7 @@ public sealed class AbsenceTests
         Ann.Take("2");
         Forget(Ann);
         Relay.Restart(backup);
+        Relay.Resume();
         _bob.Take("b");
         _network.Sync(Relay, _bob);
         _network.Disconnect(_bob);

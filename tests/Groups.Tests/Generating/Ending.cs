@@ -134,6 +134,9 @@ internal sealed class Ending(World world, HostileMoves hostile)
             }
 
             Network.Wait(TimeSpan.FromSeconds(45));
+
+            // Hostile devices never show their lines, so the operators end the waits after restores.
+            Network.Nodes.Where(node => node.Replica.Parts.Wait.IsWaiting).ToList().ForEach(node => node.Resume());
         }
     }
 

@@ -17,6 +17,7 @@ public sealed class TakeoverTests
         bob.Take("b");
         network.Connect(bob, network.Relay);
         network.Settle();
+        network.Sync(network.Relay, network.Ann);
 
         Assert.Equal(["a", "b"], bob.FinalSeats.Keys);
         Assert.Single(bob.Roster.Reigns);
