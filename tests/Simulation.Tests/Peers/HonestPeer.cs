@@ -92,8 +92,13 @@ internal sealed class HonestPeer : IListener
     {
         var random = new SeededRandom(_seed + ++_life);
         if (_life > 1) _written.UnionWith(Tab.Replicas.OwnEntries);
+
+        // The operator ends each wait after a restore at once.
+        var waits = new SealerWaits(Time.GetUtcNow);
+        waits.Resume();
         var environment = new PeerEnvironment(Time, random, IsStepped: true)
         {
+            Waits = waits,
             Sync = _seed % 3 == 0 ? Bounds with { PendingPayloadBytesMax = 64 << 10 } : Bounds,
             UnloadAfter = UnloadsObjects ? TimeSpan.FromMilliseconds(100) : null,
             Snapshots = _world.HasSnapshotsOnDisk ? new(IdleEntriesMin: 4 + (_seed & 15), ClosingEntriesMin: 2) : null,
