@@ -162,7 +162,8 @@ internal sealed class GroupReplica : IOutbox
         bool hasUnsent = Parts.Outbox.Count > 0 && Parts.PendingWrites.Unsent > 0;
 
         // A sealed admission needs this device's welcome, so an app must not close before that seal.
-        bool awaitsSeal = (Parts.Wishes.Count > 0 || Parts.Forget.IsUnderWay) && Condition is { IsSealerConnected: true, IsSealerWaiting: false, HasFork: false };
+        bool awaitsSeal = (Parts.Wishes.Count > 0 || Parts.Forget.IsUnderWay)
+            && Condition is { IsSealerConnected: true, IsSealerWaiting: false, HasFork: false };
         return hasUnsent || awaitsSeal ? progress with { Untaken = 1 } : progress;
     }
 
