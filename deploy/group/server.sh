@@ -151,10 +151,22 @@ back_up() {
   tar -czf - -C $copy .
 }
 
+# Without its unit, neither a reboot nor a backup by cron starts the relay again. A deployment does.
+retire() {
+  if [ -e $unit ]; then
+    systemctl disable --now hhs-group >&2
+    rm $unit
+    systemctl daemon-reload
+  fi
+  tar -czf - -C $data .
+}
+
+# The mark makes the relay wait for the members' devices, even if the backup is of an earlier release.
 receive_backup() {
   make_empty_copy
   trap 'rm -rf $copy' EXIT
   tar -xzf - --no-same-owner -C $copy
+  touch $copy/store.db.restored
 }
 
 # This prints nothing, because output to a lost connection would end the script between the two moves.
@@ -183,6 +195,11 @@ case $1 in
     take_lock
     back_up
     ;;
+  retire)
+    take_lock
+    retire
+    ;;
+  status | wait | resume) ask_app "$1" "" ;;
   log) show_log ;;
   secret) if [ -e $secret ]; then cat $secret; fi ;;
   groups) ask_app list "" ;;

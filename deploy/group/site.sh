@@ -5,7 +5,7 @@ set -euo pipefail
 umask 077   # a backup has the relay's private key
 exec </dev/null   # ssh would consume the caller's input, such as further pasted commands
 
-usage="usage: bash $0 deploy|backup|log|link|groups USER@DOMAIN
+usage="usage: bash $0 deploy|backup|retire|log|link|groups|status|wait|resume USER@DOMAIN
        bash $0 restore USER@DOMAIN BACKUP
        bash $0 drop USER@DOMAIN GROUP"
 
@@ -82,14 +82,18 @@ refuse_new_key() {
   fi
 }
 
-back_up() {
+download() {
   local file
   file=$backups/$(date -u +%Y-%m-%d-%H%M%S).tar.gz
   mkdir -p "$backups"
-  on_server backup >"$unfinished"
+  on_server "$1" >"$unfinished"
   tar -tzf "$unfinished" ./identity.json ./store.db >/dev/null
   mv "$unfinished" "$file"
   echo "The relay's key and data are saved in $file"
+}
+
+back_up() {
+  download backup
   wait_for_app
 }
 
@@ -115,7 +119,11 @@ case $1 in
     print_link
     ;;
   backup) back_up ;;
-  log | groups) on_server "$1" ;;
+  retire)
+    download retire
+    echo "The app has stopped. Point the domain to the new server, and run 'restore' with that file, and then 'resume'."
+    ;;
+  log | groups | status | wait | resume) on_server "$1" ;;
   link)
     link=$(print_link)
     [ -n "$link" ] || fail "The app on the server is from an earlier template, which has no setup link."
@@ -133,6 +141,7 @@ case $1 in
     on_server restore "$domain" <"$3"
     wait_for_app
     echo "The restored app runs at https://$domain"
+    echo "Each group waits for its members' devices, for up to three days. 'status' shows who is missing, and 'resume' ends the wait."
     report_dotnet
     print_link
     ;;

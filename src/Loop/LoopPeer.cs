@@ -78,7 +78,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
             journal, Identity, Types, Loop, environment, verify,
             opened => _connections!.OnObjectChanged(opened.Id), error => Logged?.Invoke(error));
         _calls = new(Loop, _objects, environment.ResultDelay);
-        environment.Waits?.Changed += _objects.WakeGroups;
+        _objects.Waits.Changed += _objects.WakeGroups;
         Task<IFrameTransport> DialNowAsync(Uri address) => LoginClient?.ConnectAsync(connect, address) ?? connect(address);
         Task<IFrameTransport> DialAsync(Uri address) => _syncDelay is null ? DialNowAsync(address) : DialLaterAsync(_syncDelay.Task, address);
         async Task<IFrameTransport> DialLaterAsync(Task delay, Uri address)
@@ -202,13 +202,14 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     public async ValueTask DisposeAsync()
     {
         _closing.Cancel();
-        _objects.Setup.Waits?.Changed -= _objects.WakeGroups;
+        _objects.Waits.Changed -= _objects.WakeGroups;
         await Device.StopAsync().ConfigureAwait(false);
         if (!_objects.IsOffline) SetOnline(false);
         Loop.End(() =>
         {
             if (!_objects.IsOffline) SetOnline(false);   // Check again, because a sync on another thread may have put the peer back online.
             _objects.CommitLast();
+            _objects.Restores?.Stop();
             _objects.Hooks?.BeforeStop();
             _calls.End();
             _objects.End(CallRunner.StoreClosed);

@@ -47,7 +47,7 @@ internal static class CommandTable
         ["members"] = new(MembersCommand.Make, StoreUse.Served, HelpGroup.Private),
         ["device"] = new(DeviceCommand.Make, StoreUse.Served, HelpGroup.Private),
 
-        ["group"] = new(GroupCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Spaces),
+        ["group"] = new(GroupCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Spaces) { Writes = GroupResumeCommand.IsRequested },
         ["member"] = new(MemberCommand.Make, StoreUse.Served, HelpGroup.Spaces),
         ["rules"] = new(RulesCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Spaces) { CanForward = RulesCommand.NeedsStore, Writes = RulesCommand.Writes },
         ["review"] = new(ReviewCommand.Make, StoreUse.Served, HelpGroup.Spaces),
@@ -61,8 +61,10 @@ internal static class CommandTable
         ["claim"] = new(ClaimCommand.Make, StoreUse.Served, HelpGroup.Network),
         ["original"] = new(OriginalCommand.Make, StoreUse.Served, HelpGroup.Network),
 
-        ["relay"] = new(() =>
-            RelayCommand.Make(Program.ResolveForwarded), StoreUse.ServedOrCopy, HelpGroup.Servers) { CanForward = RelayListCommand.IsRequested },
+        ["relay"] = new(() => RelayCommand.Make(Program.ResolveForwarded), StoreUse.ServedOrCopy, HelpGroup.Servers)
+        {
+            CanForward = RelayCommand.IsSubcommand, Writes = RelayWaitCommands.Writes,
+        },
         ["tracker"] = new(TrackerCommand.Make, StoreUse.Own, HelpGroup.Servers),
         ["cluster"] = new(ClusterCommands.Make, StoreUse.Served, HelpGroup.Servers),
         ["top"] = new(TopCommand.Make, StoreUse.Served, HelpGroup.Servers) { HandlesCancellation = true, DrawsLocally = TopCommand.IsLive },

@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Tests;
 using Hhs.Groups;
 
 namespace Hhs.Cluster.Tests;
@@ -43,6 +44,29 @@ public sealed class GroupTests
             var shed = await node.Groups.JoinAsync<Shed>("shed", invitation);
             Assert.True(await (await shed.TransactAsync((maps, tx) => tx.Put(maps.Loans, $"tool {number}", new(shed.Me)))).WhenFinalAsync());
         }
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_declared_restore_holds_for_all_nodes_and_outlasts_a_failover_which_itself_causes_no_wait()
+    {
+        await using var cluster = await TestCluster.OfAsync(3, settings => settings with { Relay = new() { Enabled = true } });
+        await cluster.ReadyAsync();
+        await using var ann = await HhsNode.StartAsync(new() { Peers = [cluster[0].Address()] });
+        var shed = await ann.Groups.OpenAsync<Shed>("shed", Rules);
+        await shed.InviteAsync(MemberRight.Write);   // An open invitation keeps the wait from ending early.
+
+        await cluster[1].Peers.DeclareRestoreAsync();
+        await Eventually.Holds(() => cluster.Nodes.All(node => node.Runtime.Ready.Restores.Waits.Current is not null), "all nodes wait");
+        var write = await shed.TransactAsync((maps, tx) => tx.Put(maps.Loans, "saw", new(shed.Me)));
+        cluster.Kill(cluster[2]);
+        await Eventually.Holds(() => TestCluster.MembersUp(cluster[0]) == 2 && TestCluster.MembersUp(cluster[1]) == 2, "the dead node is removed");
+        foreach (var node in cluster.Nodes) Assert.Equal(shed.Id, Assert.Single((await node.Peers.ReadWaitsAsync()).Groups).Id);
+        Assert.False(await shed.IsFinalAsync(maps => maps.Loans, "saw"));
+
+        await cluster[1].Peers.ResumeSealingAsync();
+        Assert.True(await write.WhenFinalAsync());
+        var successor = await cluster.AddAsync(settings => settings with { Relay = new() { Enabled = true } });
+        Assert.Null(successor.Runtime.Ready.Restores.Waits.Current);
     }
 
     private sealed record Loan(string By);

@@ -10,7 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting;
 
-/// <summary>The routes by which an operator admits, lists and drops groups. Source: docs/operations/relays.md#only-your-groups.</summary>
+/// <summary>The routes by which an operator manages groups and handles a restore. Source: docs/operations/relays.md#only-your-groups.</summary>
 /// <remarks>The secret travels in a header, which no access log has, and which a page of another site cannot send.</remarks>
 internal static class OperatorRoutes
 {
@@ -19,6 +19,9 @@ internal static class OperatorRoutes
         routes.MapPost("/operator/admit", http => RunAsync(http, AdmitAsync, NeedsNoLink));
         routes.MapPost("/operator/list", http => RunAsync(http, ListAsync));
         routes.MapPost("/operator/drop", http => RunAsync(http, DropAsync));
+        routes.MapPost("/operator/status", http => RunAsync(http, (relay, _) => ShowWaitsAsync(relay, after: Task.CompletedTask)));
+        routes.MapPost("/operator/wait", http => RunAsync(http, (relay, _) => ShowWaitsAsync(relay, after: relay.Peers.DeclareRestoreAsync())));
+        routes.MapPost("/operator/resume", http => RunAsync(http, (relay, _) => ShowWaitsAsync(relay, after: relay.Peers.ResumeSealingAsync())));
     }
 
     private static async Task RunAsync(HttpContext http, Func<HhsNode, string, Task<IResult>> run, Func<HhsNode, HttpContext, bool>? isExempt = null)
@@ -45,6 +48,12 @@ internal static class OperatorRoutes
 
     private static async Task<IResult> DropAsync(HhsNode relay, string body) =>
         ContentHash.TryParse(body, out var id) && await relay.Peers.RevokeAsync(id).ConfigureAwait(false) ? Results.NoContent() : Results.NotFound();
+
+    private static async Task<IResult> ShowWaitsAsync(HhsNode relay, Task after)
+    {
+        await after.ConfigureAwait(false);
+        return Results.Text(string.Concat((await relay.Peers.ReadWaitsAsync().ConfigureAwait(false)).Lines().Select(line => line + '\n')));
+    }
 
     private static string Line(AdmissionProtocol.Admitted one) => one.LastUsed is not { } lastUse ? $"{one.Id}  {one.Kind}\n" : string.Create(
         CultureInfo.InvariantCulture, $"{one.Id}  {one.Kind}, members: {one.Members}, size: {(one.Bytes + 1023) / 1024} KiB, last use: {lastUse:yyyy-MM-dd}\n");

@@ -15,7 +15,7 @@ internal static class SharedSettings
     /// <summary>Published on the event stream when this node has changed an object's allow list.</summary>
     internal sealed record AllowListSet(ContentHash Object);
 
-    /// <summary>Published on the event stream when this node has blocked or unblocked a peer.</summary>
+    /// <summary>Published on the event stream when this node has blocked or unblocked a peer, or has changed the sealer's wait.</summary>
     internal sealed record Changed
     {
         public static readonly Changed Instance = new();

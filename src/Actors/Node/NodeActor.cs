@@ -142,6 +142,7 @@ internal sealed class NodeActor : HandlerActor, IWithUnboundedStash
     private IJournal OpenStore()
     {
         _journal = _store.Open(Self, _node.Warn);
+        _node.Restores = _store.Sealing!.Watch;
         if (_journal.Server is { } server) Context.StartActor(OutageEndActor.Props(server.Outage), "outage");
         WatchCommand(_journal);
         if (_journal.Opening.LogSetAside is { } log) _node.Log.Warning(SqliteWal.SetAsideMessage, log);
@@ -220,16 +221,22 @@ internal sealed class NodeActor : HandlerActor, IWithUnboundedStash
         ? IdentityFile.LoadOrCreate(file, _settings.IdentityPassphrase, _node.Warn)
         : SecretKey.Generate(SystemRandom.Instance);
 
-    // Reloads the list of blocked peers. The read runs on a background thread, so that a database outage does not block this actor.
+    // Reloads the blocked peers and the sealer's wait. The read runs on a background thread, so that a database outage does not block this actor.
     // Only one read runs at a time, because each occupies a thread.
     private void ReadBlocked()
     {
         _mustReadAgain = _isReadingBlocked;
         if (_isReadingBlocked) return;
         _isReadingBlocked = true;
-        var (journal, changes) = (_journal!, _blockedChanges);
-        StoreThreads.RunAsync(Context.System, () => LoadBlocked(journal))
+        var (journal, restores, changes) = (_journal!, _node.Restores, _blockedChanges);
+        StoreThreads.RunAsync(Context.System, Read)
             .PipeTo(Self, success: stored => new BlockedRead(stored, changes), failure: cause => new BlockedReadFailed(cause));
+
+        HashSet<KeyId> Read()
+        {
+            restores.Refresh();
+            return LoadBlocked(journal);
+        }
     }
 
     private void OnBlockedRead(BlockedRead read)

@@ -5,6 +5,7 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Transport;
 using Hhs.Protocols;
+using Hhs.Replicas;
 
 namespace Hhs.Actors;
 
@@ -20,6 +21,8 @@ internal sealed class NodeContext(IActorContext actor, HhsSettings settings)
     public ILoggingAdapter Log { get; } = actor.GetLogger();
 
     public IJournal Journal { get; set; } = null!;
+
+    public RestoreWatch Restores { get; set; } = null!;
 
     public SecretKey Identity { get; set; } = null!;
 

@@ -42,6 +42,7 @@ internal sealed class NodeFeatures
     public void OnStoreOpened()
     {
         _blindRelays.Subscribe();
+        _node.Restores.Waits.Changed += _relay.Groups.WakeAll;
         if (_node.HidesCollections) StoreSearch.SkipIfEmpty(_node.Journal);
     }
 
@@ -71,6 +72,7 @@ internal sealed class NodeFeatures
         Mesh = _relay.Actor.IsNobody() ? objects.Mesh : _relay.Actor,
         Relay = _relay.Actor,
         Groups = _relay.Groups,
+        Restores = _node.Restores,
         Push = _relay.Push,
         Logins = _logins,
         MayName = _attachmentEvents.Notice,
@@ -95,7 +97,7 @@ internal sealed class NodeFeatures
     // The following methods are called while the node runs.
 
     public NodeProtocol.Ready AddTo(NodeProtocol.Ready ready) =>
-        ready with { BlindRelayAddresses = [.. _blindRelays.Addresses], AttachmentEventSink = _attachmentEvents, Joins = _joins };
+        ready with { BlindRelayAddresses = [.. _blindRelays.Addresses], AttachmentEventSink = _attachmentEvents, Joins = _joins, Restores = _node.Restores };
 
     public void OnPeerAdded(MeshProtocol.AddPeer add) => _discovery.OnPeerAdded(add);
 

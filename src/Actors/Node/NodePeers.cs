@@ -120,6 +120,29 @@ public sealed class NodePeers
         await _client.AskAsync<Status.Success>(new AdmissionProtocol.AdmitGroupsOf(device), cancel: cancel).ConfigureAwait(false);
     }
 
+    /// <summary>Declares that the store was restored. Each group that this node seals then waits for its devices, for up to three days.</summary>
+    /// <remarks>It does what <c>hhs relay wait</c> does, and holds for a whole cluster. Source: docs/operations/restore.md.</remarks>
+    public Task DeclareRestoreAsync(CancellationToken cancel = default) => ChangeWaitAsync(watch => watch.Declare(), cancel);
+
+    /// <summary>Ends that wait for all groups, as <c>hhs relay resume</c> does. Call it if the store lacks nothing, as after a planned move.</summary>
+    public Task ResumeSealingAsync(CancellationToken cancel = default) => ChangeWaitAsync(watch => watch.Resume(), cancel);
+
+    internal async Task ChangeWaitAsync(Action<RestoreWatch> change, CancellationToken cancel)
+    {
+        cancel.ThrowIfCancellationRequested();
+        _client.ThrowIfStopped();
+        await StoreThreads.RunAsync(_client.System, Change).WaitAsync(cancel).ConfigureAwait(false);
+
+        bool Change()
+        {
+            change(_ready.Restores);
+            _client.System.EventStream.Publish(SharedSettings.Changed.Instance);
+            return true;
+        }
+    }
+
+    internal Task<WaitReport> ReadWaitsAsync(CancellationToken cancel = default) => WaitReport.ReadAsync(_client, _ready.Journal, _ready.Restores, cancel);
+
     /// <summary>Shares an object, or marks one that is about to be created as unshared. See <see cref="Hhs.Replicas.UnsharedObjects"/>.</summary>
     internal Task SetSharedAsync(ContentHash id, bool isShared, CancellationToken cancel) =>
         _client.AskAsync<Status.Success>(new AllowListsActor.SetShared(id, isShared), cancel: cancel);

@@ -62,6 +62,7 @@ public static class NodeProtocol
         private readonly ProcessLocal<IJournal> _journal = ProcessLocal<IJournal>.Of(Journal);
         private readonly ProcessLocal<SecretKey> _identity = new();
         private readonly ProcessLocal<AttachmentPeerEvents> _joins = new();
+        private readonly ProcessLocal<RestoreWatch> _restores = new();
         private readonly ProcessLocal<AttachmentNews> _attachmentEventSink = ProcessLocal<AttachmentNews>.Of(new());
 
         private Ready(SerializationInfo info, StreamingContext context) : this(default, null!, [], null!)
@@ -75,6 +76,8 @@ public static class NodeProtocol
 
         /// <summary>The node's signing key, for handles in the same process.</summary>
         internal SecretKey Identity { get => _identity.Target!; init => _identity = ProcessLocal<SecretKey>.Of(value); }
+
+        internal RestoreWatch Restores { get => _restores.Target!; init => _restores = ProcessLocal<RestoreWatch>.Of(value); }
 
         /// <summary>The addresses through which peers can reach the node at blind relays (servers that only forward encrypted connections).</summary>
         internal IReadOnlyList<PeerAddress> BlindRelayAddresses { get; init; } = [];

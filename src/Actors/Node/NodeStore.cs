@@ -16,6 +16,9 @@ internal sealed class NodeStore(HhsSettings settings)
     // This is the path of that store, so that the mark can be removed when the node stops. Null if no mark was written.
     private string? _appStorePath;
 
+    /// <summary>Null until the store is open.</summary>
+    public NodeSealing? Sealing { get; private set; }
+
     /// <summary>Opens the store. If the node's actor has restarted, this first closes what its former instance left open.</summary>
     public IJournal Open(IActorRef node, Action<string> warn)
     {
@@ -27,6 +30,7 @@ internal sealed class NodeStore(HhsSettings settings)
         bool isAppStore = settings is { Store: null, IsCommandLine: false, IsOffline: false };
         if (directory is not null && isAppStore) _appStorePath = Path.Combine(directory, JournalStore.FileName);
         if (_appStorePath is not null) StoreLock.WriteHolder(_appStorePath, isApp: true);
+        Sealing = new(_journal, settings, warn);
         return _journal;
     }
 
@@ -37,6 +41,7 @@ internal sealed class NodeStore(HhsSettings settings)
 
     private void Close(bool isRestart)
     {
+        Sealing?.Dispose();
         if (_appStorePath is not null && File.Exists(_appStorePath + StoreLock.HolderSuffix)) StoreLock.WriteHolder(_appStorePath, isApp: false);
         // A store that the app has opened outlasts a restart, because the node could not open it again.
         if (!isRestart || settings.Store is null) _journal?.Dispose();

@@ -34,6 +34,12 @@ internal sealed class NodeGroups
         if (_loaded.TryRemove(id, out _)) Interlocked.Decrement(ref _loadedCount);
     }
 
+    /// <summary>Gives each loaded group a step.</summary>
+    public void WakeAll()
+    {
+        foreach (var actor in _loaded.Values) actor.Tell(ObjectTimer.Group, ActorRefs.NoSender);
+    }
+
     /// <summary>Records whether a group has reached a quota, and tells its machine of a change.</summary>
     public void SetFull(ContentHash id, bool isFull)
     {

@@ -81,6 +81,9 @@ public sealed record ObjectServices(
 
     internal NodeGroups Groups { get; init; } = new();
 
+    /// <inheritdoc cref="ObjectMachineSetup.Restores"/>
+    internal RestoreWatch? Restores { get; init; }
+
     /// <inheritdoc cref="ObjectMachineSetup.Push"/>
     internal IPushSender? Push { get; init; }
 
@@ -108,6 +111,8 @@ public sealed record ObjectServices(
             StampFor = StampFor,
             NewGroup = NewGroup ?? (host => new GroupMachine(host)),
             IsGroupFull = Groups.IsFull,
+            Waits = Restores?.Waits,
+            Restores = Restores,
             Push = Push,
             Scrubber = Scrubber,
             Clock = Clock,

@@ -41,6 +41,9 @@ public sealed record HhsSettings
     /// <summary>Makes the machine of a group, for tests. Null for the real machine.</summary>
     internal Func<IGroupHost, IGroupMachine>? NewGroup { get; init; }
 
+    /// <summary>True if a command only reads a temporary copy of the store, which is then no restore.</summary>
+    internal bool IsStoreCopy { get; init; }
+
     /// <summary>Implements <c>NodeLogin.TryOpenInFamilyAsync</c>. Null if no app hosts this node.</summary>
     internal Func<string, Task<bool>>? TryOpenInFamily { get; init; }
 

@@ -73,6 +73,9 @@ internal sealed class GroupHandle(ObjectHandle handle)
     public Task<ContentHash> RemoveAsync(string person, string? words = null, CancellationToken cancel = default) =>
         ChangeAsync(person, Right.None, words, cancel);
 
+    /// <summary>Ends this device's wait after a restore, in all groups that it seals.</summary>
+    public Task ResumeAsync(CancellationToken cancel = default) => handle.ApplyAsync(new GroupMessages.Resume(), cancel);
+
     /// <summary>Describes the newest seals of the roster and the newest final writes, at most <paramref name="most"/> of each.</summary>
     public Task<GroupEvents> LogAsync(int most = int.MaxValue, CancellationToken cancel = default) =>
         handle.AskAsync<GroupEvents>(new GroupMessages.GetEvents(most), null, cancel);

@@ -163,6 +163,11 @@ public interface IGroup<T> where T : class
     /// <exception cref="HhsException">No manager has published other items yet, or the device is ahead and <paramref name="lose"/> is false.</exception>
     Task ReloadAsync(bool lose = false, CancellationToken cancel = default);
 
+    /// <summary>Makes this device seal all its groups again after a restore or a move, without waiting for the other devices.</summary>
+    /// <remarks>Call it if the store lacks nothing. A device with a final write that the store lacks is otherwise left apart.</remarks>
+    /// <exception cref="HhsException">This device is not the group's sealer.</exception>
+    Task ResumeAsync(CancellationToken cancel = default);
+
     // The state of the sync.
 
     /// <summary>Returns your right, the sealer, the number of writes that are not final, and any troubles.</summary>

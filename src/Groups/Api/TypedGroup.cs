@@ -98,6 +98,8 @@ internal sealed class TypedGroup<T> : IGroup<T> where T : class
     public Task TakeOverAsync(string? sealer, string? words = null, CancellationToken cancel = default) =>
         GroupTakeover.TakeOverAsync(_group.Object, sealer, words, cancel);
 
+    public Task ResumeAsync(CancellationToken cancel = default) => _group.ResumeAsync(cancel);
+
     public Task EndDoubtsAsync(GroupTrouble seen, CancellationToken cancel = default) =>
         GroupTakeover.EndDoubtsAsync(_group.Object, ArgumentChecks.NotNull(seen).Doubts, cancel);
 

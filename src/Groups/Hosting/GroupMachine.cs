@@ -40,6 +40,7 @@ internal sealed class GroupMachine : IGroupMachine
         new QuotaRequests(context),
         new TakeoverRequests(context),
         new UpgradeRequests(context),
+        new WaitRequests(context),
         new MemberCommands(context),
         new MemberQueries(context),
         new InapplicableRequests(context),

@@ -152,6 +152,7 @@ internal sealed class RunningGroup
         }
         if (advances) ReportGeneration();
         if (advances) ShowChanges();
+        if (Host.Store.HasChanges && Replica.Own.IsSealer) Host.Setup.Restores?.BeforeSealing();
         _gate.Release();
         _snapshots.Check(Replica, _context.View, _gate.IsIdle);
         ArmTimer();

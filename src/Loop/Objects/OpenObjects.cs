@@ -70,6 +70,12 @@ internal sealed class OpenObjects(
 
     public ObjectRedirects Redirects { get; } = new(journal);
 
+    /// <inheritdoc cref="ObjectMachineSetup.Restores"/>
+    public RestoreWatch? Restores { get; } =
+        environment.Waits is null ? new(journal, environment.Stamp, environment.Time, environment.IsOffline ? StoreUser.Command : StoreUser.Device) : null;
+
+    public SealerWaits Waits => environment.Waits ?? Restores!.Waits;
+
     public UnloadedObjects Unloaded => field ??= new(this);
 
     public LoadScheduler Loading => field ??= new(this, IsOffline ? null : environment.UnloadAfter);
@@ -94,7 +100,8 @@ internal sealed class OpenObjects(
         IsChosenPeer = key => IsChosenPeer(key),
         Checks = environment.Checks,
         NewGroup = environment.NewGroup ?? (host => new GroupMachine(host)),
-        Waits = environment.Waits,
+        Waits = Waits,
+        Restores = Restores,
         IsDiskFull = () => _isDiskFull,
         Scrubber = new(journal, () => loop.Now, (delay, scrub) => loop.Schedule(delay, scrub)),
         OnGroupGeneration = environment.OnGroupGeneration,

@@ -73,6 +73,9 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     /// <summary>The waits of the groups that this peer seals, for a simulation that sets them by hand.</summary>
     public SealerWaits? Waits { get; init; }
 
+    /// <summary>The stamp beside the store's file, by which a sealer notices a restore. Null if the store has no folder.</summary>
+    public IStoreStamp? Stamp { get; init; }
+
     /// <inheritdoc cref="ObjectMachineSetup.OnGroupGeneration"/>
     public Action<ContentHash, int?>? OnGroupGeneration { get; init; }
 

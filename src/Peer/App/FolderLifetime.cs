@@ -91,7 +91,7 @@ internal sealed class FolderLifetime(HhsPeer app) : AppLifetime(app)
             OldKeys = App.OldStoreKeys,
             NewRescueCopies = _newRescueCopies,
         };
-        var platform = new PeerPlatform(PeerEnvironment.Default, EntryIntake.VerifyInParallelAsync);
+        var platform = new PeerPlatform(PeerEnvironment.Default with { Stamp = new StoreStamp(folder.Files.Database) }, EntryIntake.VerifyInParallelAsync);
         return folder.Open(journal => new RunningPeer(App, addresses, new FolderStore(journal), warn, platform));
     }
 

@@ -21,6 +21,7 @@ internal static class GroupCalls
         Once("group.takeOver", TakeOverAsync),
         Once("group.endDoubts", call => ChangeAsync(call, (group, cancel) => GroupTakeover.EndDoubtsAsync(group, call.Texts("doubts"), cancel))),
         Once("group.reload", call => ChangeAsync(call, (group, cancel) => GroupTakeover.LoadNewestBaseAsync(group, call.Flag("lose"), cancel))),
+        Once("group.resume", call => ChangeAsync(call, (group, cancel) => new GroupHandle(group).ResumeAsync(cancel))),
         Idempotent("group.upgrade", UpgradeAsync),
         Once("group.copy", CopyAsync),
         Idempotent("group.push", SetPushAsync),

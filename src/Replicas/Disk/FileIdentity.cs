@@ -14,13 +14,17 @@ internal readonly partial record struct FileIdentity(ulong Disk, ulong Inode)
 
     /// <summary>Returns the identity of the file at a path, or null if the file does not exist. On Windows, it always returns null.</summary>
     /// <remarks>If the system reports no identities, as Android before version 11, all files have the same one. That still reveals a deletion.</remarks>
-    internal static FileIdentity? Of(string path)
+    internal static FileIdentity? Of(string path) => Of(path, out _);
+
+    /// <summary>Also returns the file's birth time in nanoseconds, or 0 if the system is not Linux or the volume keeps none.</summary>
+    internal static FileIdentity? Of(string path, out ulong birth)
     {
+        birth = 0;
         if (OperatingSystem.IsWindows()) return null;
-        return FromSystem(path) ?? (File.Exists(path) ? new FileIdentity(0, 0) : null);
+        return FromSystem(path, ref birth) ?? (File.Exists(path) ? new FileIdentity(0, 0) : null);
     }
 
-    private static FileIdentity? FromSystem(string path)
+    private static FileIdentity? FromSystem(string path, ref ulong birth)
     {
         if (_lacksSystemCall) return null;
         try
@@ -29,7 +33,9 @@ internal readonly partial record struct FileIdentity(ulong Disk, ulong Inode)
             Span<byte> buffer = stackalloc byte[BufferBytes];
             if (OperatingSystem.IsLinux() || OperatingSystem.IsAndroid())
             {
-                if (StatX(CurrentFolder, in name[0], 0, InodeMask, ref buffer[0]) != 0) return null;
+                if (StatX(CurrentFolder, in name[0], 0, InodeMask | BirthMask, ref buffer[0]) != 0) return null;
+                bool hasBirth = (MemoryMarshal.Read<uint>(buffer) & BirthMask) != 0;
+                if (hasBirth) birth = unchecked((MemoryMarshal.Read<ulong>(buffer[80..]) * 1_000_000_000) + MemoryMarshal.Read<uint>(buffer[88..]));
                 return new(MemoryMarshal.Read<ulong>(buffer[136..]), MemoryMarshal.Read<ulong>(buffer[32..]));
             }
             if (!OperatingSystem.IsMacOS() && !OperatingSystem.IsIOS()) return null;   // IsIOS includes Mac Catalyst.
@@ -55,5 +61,5 @@ internal readonly partial record struct FileIdentity(ulong Disk, ulong Inode)
 
     private const int BufferBytes = 256;
     private const int CurrentFolder = -100;
-    private const uint InodeMask = 0x100;
+    private const uint InodeMask = 0x100, BirthMask = 0x800;
 }

@@ -8,6 +8,9 @@ internal interface IDatabaseJournal : IJournal
     /// <summary>The reason why readers or writers are currently waiting for the store, or null if they are not.</summary>
     string? OutageReason => null;
 
+    /// <summary>A text from the database server that each restore of the store changes. Null if the store cannot tell.</summary>
+    string? Origin => null;
+
     /// <summary>Checks that the store is writable, so that an outage is noticed before the next write.</summary>
     /// <param name="write">True to make a real write, which is the only way to detect a full disk.</param>
     /// <exception cref="JournalException">The store is not writable.</exception>

@@ -93,6 +93,9 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by a group's id, a number and a name. The setting lists one log of the group. See <see cref="GroupLogs"/>.</summary>
     public const string GroupLog = "group-log/";
 
+    /// <summary>The setting of a store that seals groups, with which it notices a restore. See <see cref="RestoreWatch"/>.</summary>
+    public const string SealerWait = "sealer-wait";
+
     /// <summary>The setting exists while the store awaits a scrub. See <see cref="StoreScrubber"/>.</summary>
     public const string ScrubDue = "scrub-due";
 

@@ -42,6 +42,9 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
     /// <summary>The waits of the groups that this node seals. The driver wakes its groups when they change. Null if there are none.</summary>
     public SealerWaits? Waits { get; init; }
 
+    /// <summary>Stores <see cref="Waits"/>. Null if a simulation sets them by hand.</summary>
+    public RestoreWatch? Restores { get; init; }
+
     /// <summary>Sends the notifications of the groups that this relay seals. Null if it sends none.</summary>
     public IPushSender? Push { get; init; }
 

@@ -107,6 +107,8 @@ export class Group {
 
   forget() { return this.#space.ask('group.forget'); }
 
+  async resume() { await this.#space.ask('group.resume'); }
+
   /** @param {{ sealer?: string, words?: string }} [options] */
   async takeOver(options) { await this.#space.ask('group.takeOver', knownOptions(options, ['sealer', 'words'])); }
 

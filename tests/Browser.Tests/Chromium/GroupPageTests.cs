@@ -208,8 +208,10 @@ public sealed class GroupPageTests(ChromiumFixture chromium) : IClassFixture<Chr
             await club.map('Seats').remove('1');
             same((await club.forget()).map(sentence => typeof sentence)[0], 'string');
             await club.endDoubts({ doubts: [me] });
+            same(await club.resume().catch(e => e.message.includes('only the sealer')), true);
             await club.takeOver({ words: await h.words() });
             same((await club.status()).isSealer, true);
+            await club.resume();
 
             const copy = await h.copyGroup('club', 'new');
             same([copy.id === club.id, Object.keys((await copy.read()).Seats)], [false, ['2']]);

@@ -107,7 +107,7 @@ public sealed class DeployedGroupTests
         Assert.Single(await GroupsAsync(server));
     }
 
-    // With Ann's page closed, Bob can get the group only from the backup. His join then contradicts what the relay has sealed since.
+    // Ann's invitation is open, so the relay waits until its operator resumes.
     private static async Task RestoreOldBackupAsync(GroupServer server, Neighbour ann, Neighbour bob)
     {
         await ann.OpenAsync("Members");
@@ -120,13 +120,19 @@ public sealed class DeployedGroupTests
         await server.LoseDiskAsync();
         Assert.Contains("Use 'restore'", await server.RunAsync(Command("deploy"), exitCode: 1), StringComparison.Ordinal);
         await server.RunAsync(server.RestoreCommand);
+        Assert.Contains("the device", await server.RunAsync(Command("status")), StringComparison.Ordinal);
+        await ann.GoToAsync(server.Address);
+        await Eventually.Holds(async () => !(await server.RunAsync(Command("status"))).Contains("the device", StringComparison.Ordinal), "Ann was there");
+        Assert.Contains("a guest of the invitation", await server.RunAsync(Command("status")), StringComparison.Ordinal);
+        await ann.Page.GoToAsync("about:blank");
+
+        await server.RunAsync(Command("resume"));
         await bob.GoToAsync(invitation);
         await bob.JoinAsync("Bob");
         await bob.SeesFinalAsync("Before the backup");
-
-        await ann.GoToAsync(server.Address);
         await bob.SeesFinalAsync("After the backup");
         await PostAsync(bob, "After the restore");
+        await ann.GoToAsync(server.Address);
         await ann.SeesFinalAsync("After the restore");
     }
 

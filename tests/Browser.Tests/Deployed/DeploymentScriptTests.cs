@@ -44,6 +44,25 @@ public sealed class DeploymentScriptTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task An_update_and_a_backup_cause_no_wait_and_a_moved_relay_waits_until_it_is_resumed()
+    {
+        const string Waits = "Sealing waits";
+        await using var server = await GroupServer.CreateAsync();
+        await server.RunAsync($"{Command("deploy")}; {Command("deploy")}");
+        string relay = await server.RelayAsync();
+        Assert.DoesNotContain(Waits, await server.RunAsync(Command("status")), StringComparison.Ordinal);
+
+        await server.RunAsync(Command("retire"));
+        await server.RunAsync(Command("status"), exitCode: 7);   // curl cannot connect
+        await server.LoseDiskAsync();
+        await server.RunAsync(server.RestoreCommand);
+        Assert.Equal(relay, await server.RelayAsync());
+        Assert.Contains(Waits, await server.RunAsync(Command("status")), StringComparison.Ordinal);
+        Assert.DoesNotContain(Waits, await server.RunAsync(Command("resume")), StringComparison.Ordinal);
+        Assert.Contains(Waits, await server.RunAsync(Command("wait")), StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task An_update_whose_program_cannot_run_leaves_the_previous_app_running()
     {
         await using var server = await GroupServer.CreateAsync();

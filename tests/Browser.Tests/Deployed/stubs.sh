@@ -61,6 +61,7 @@ systemctl() {
     daemon-reload) ;;
     "is-active hhs-group") if flock --nonblock "$TEST/hhs-group.lock" true; then echo activating; else echo active; fi ;;
     "stop hhs-group" | "stop nginx") stop_service "$2" ;;
+    "disable --now hhs-group") stop_service hhs-group ;;
     "start hhs-group" | "enable --now hhs-group") start_unit ;;
     "reload-or-restart nginx")
       stop_service nginx

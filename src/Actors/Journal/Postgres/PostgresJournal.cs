@@ -74,6 +74,8 @@ internal sealed class PostgresJournal
 
     Outage IServerStore.Outage => _connections.Outage;
 
+    string IDatabaseJournal.Origin => _connections.Read(PostgresOrigin.Read);
+
     void IDatabaseJournal.CheckHealth(bool write) =>
         _connections.Read(connection => write ? PostgresConnections.WaitForStandbys(connection) : connection.Execute("SELECT 1"));
 

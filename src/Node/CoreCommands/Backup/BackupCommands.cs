@@ -92,7 +92,7 @@ internal static class BackupCommands
         {
             using var journal = SqliteJournal.OpenCopy(file);
             var identity = context.Device is null ? IdentityWithoutPrompt(context) : DeviceFolder.KeyIn(journal);
-            await using var copy = new StoredObjects(journal, identity, context.Settings, isSerial: false);
+            await using var copy = new StoredObjects(journal, identity, context.Settings with { IsStoreCopy = true }, isSerial: false);
             var (lacking, unread) = await copy.AttachmentManager.CountMissingAsync(cancel);
             if (unread > 0) context.Report.Warn("the backup may lack attachments of private objects, which could not be read: see 'hhs attachments'");
             return lacking;
@@ -119,8 +119,11 @@ internal static class BackupCommands
         using var reservation = await StoreAccess.ReserveAsync(context.DataDirectory);
         if (File.Exists(store) && !replace)
             throw CommandException.BadInput($"there is a store in {context.DataDirectory} already: add --replace to move it aside and restore {file}");
-        var (report, replaced) = SqliteBackup.Restore(
-            file, store, context.Report.Warn, draft => DamageCheck.CheckStoreCopy(context.Report, draft, acceptsLoss, cancel));
+        var (report, replaced) = SqliteBackup.Restore(file, store, context.Report.Warn, draft =>
+        {
+            DamageCheck.CheckStoreCopy(context.Report, draft, acceptsLoss, cancel);
+            new StoreStamp(store).MarkAsRestored();
+        });
         string identity = IdentityFile.PathOf(context.Settings)!;
         bool hasIdentity = File.Exists(identity);
         string replacedNote = replaced is null ? "" : $" The store that was there is now {replaced}.";
@@ -135,7 +138,7 @@ internal static class BackupCommands
                 ["identity"] = hasIdentity ? identity : null,
             },
             () => $"{Summarize(report)} are in {store}.{replacedNote}{noIdentity} Sync before you write or seal: peers have the changes since the backup."
-                + " An app's server does that by itself when you start it.");
+                + " An app's server does that by itself when you start it. A group that this node seals waits for its devices: see 'hhs relay status'.");
         if (report.HasWholePhrase) context.Report.Warn($"{file} is of an older release, and has your recovery phrase. Make a new backup, and delete that file");
         if (report.IsPhraseUnwritten) WarnOfPhrase(context);
         return ExitCode.Ok;

@@ -10,6 +10,7 @@ internal static class GroupCommand
         GroupRepairCommands.TakeOver(),
         GroupRepairCommands.EndDoubts(),
         GroupRepairCommands.Reload(),
+        GroupResumeCommand.Make(),
         GroupUpgradeCommands.Upgrade(),
         GroupUpgradeCommands.Copy(),
     };

@@ -34,7 +34,8 @@ internal static class RelayCommand
         {
             listen, peer, tracker, announce, blind, allow, serveAll, objects, objectsPerKey, bytes, bytesPerKey, objectBytes, retain, health,
         };
-        command.Subcommands.Add(RelayListCommand.Make());
+        Command[] subcommands = [RelayListCommand.Make(), RelayWaitCommands.Status(), RelayWaitCommands.Wait(), RelayWaitCommands.Resume()];
+        foreach (var subcommand in subcommands) command.Subcommands.Add(subcommand);
         var tls = new TlsOptions(command, listens: true);
         var cluster = new ClusterOptions(command);
         command.SetAction((parsed, cancel) =>
@@ -71,6 +72,8 @@ internal static class RelayCommand
         });
         return command;
     }
+
+    public static bool IsSubcommand(ParseResult parsed) => parsed.CommandResult.Command.Subcommands.Count == 0;
 
     /// <summary>Returns a phrase that says which peers may store objects on a relay.</summary>
     public static string Describe(RelaySettings relay)

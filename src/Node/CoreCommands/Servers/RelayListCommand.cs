@@ -9,11 +9,9 @@ namespace Hhs.Node;
 /// <c>hhs relay list</c>: shows how much each key stores on a relay, and which keys were refused because of a quota.
 internal static class RelayListCommand
 {
-    private const string Name = "list";
-
     public static Command Make()
     {
-        var command = new Command(Name, "Show how much each key stores on this relay, and for which keys it had no room");
+        var command = new Command("list", "Show how much each key stores on this relay, and for which keys it had no room");
         command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
@@ -27,8 +25,6 @@ internal static class RelayListCommand
         });
         return command;
     }
-
-    public static bool IsRequested(ParseResult parsed) => parsed.CommandResult.Command.Name == Name;
 
     private static int Show(Report report, RelayProtocol.Hosted hosting)
     {

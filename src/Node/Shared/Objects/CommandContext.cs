@@ -30,7 +30,7 @@ internal sealed class CommandContext
         _config = CommandIo.Current is null && parsed.GetValue(GlobalOptions.Config) is { } file ? new(ReadHocon(file, 0)) : null;
         Settings = CommandIo.Current?.Settings ?? (_config is null ? new() : ReadSettings(_config));
         DataDirectory = CommandIo.Current?.Settings.DataDirectory ?? DataDirectoryOf(parsed, Settings);
-        Settings = Settings with { DataDirectory = DataDirectory, Types = TypeNames.Types, IsCommandLine = true };
+        Settings = Settings with { DataDirectory = DataDirectory, Types = TypeNames.Types, IsCommandLine = true, IsStoreCopy = StoreCopy.Folder is not null };
         if (StoreCopy.Original is { } original && Settings.IdentityPath is null) Settings = WithIdentityOf(Path.Combine(original, IdentityFile.Name));
         if (new DeviceFiles(DataDirectory) is { IsOnlyStore: true } files) Device = acceptsDevice ? new(files) : throw NotForDevices(parsed);
     }
@@ -43,7 +43,7 @@ internal sealed class CommandContext
     public void UseCopy(string folder, SecretKey key)
     {
         (DataDirectory, Device) = (folder, null);
-        Settings = Settings with { DataDirectory = folder, Identity = key, IdentityPath = null, Journal = new() };
+        Settings = Settings with { DataDirectory = folder, Identity = key, IdentityPath = null, Journal = new(), IsStoreCopy = true };
     }
 
     // Returns the settings for a command that runs on a temporary copy of a store.

@@ -32,7 +32,7 @@ internal sealed class StoredObjects : IAsyncDisposable
     public StoredObjects(IJournal journal, SecretKey identity, HhsSettings settings, bool isSerial)
     {
         var environment = PeerEnvironment.Default with { Identity = identity, IsOffline = true, IsSerial = isSerial, Stamps = settings.Stamps };
-        environment = environment with { Attachments = settings.Attachments, IsStoreShared = settings.Journal.IsShared };
+        environment = environment with { Attachments = settings.Attachments, IsStoreShared = settings.Journal.IsShared, Stamp = NodeSealing.StampOf(settings) };
         _peer = new(journal, _ => throw new NotSupportedException("there is no network"), types: settings.TypesWithRules, environment: environment);
         (Journal, Identity) = (journal, identity);
     }
@@ -82,6 +82,9 @@ internal sealed class StoredObjects : IAsyncDisposable
             WarnOfNewDamage(id);
         }
     }
+
+    public Task<WaitReport> ReadWaitsAsync(CancellationToken cancel) =>
+        _node?.Peers.ReadWaitsAsync(cancel) ?? WaitReport.ReadAsync(_peer!, Journal, _peer!.Replicas.Restores!, cancel);
 
     /// <summary>Creates an object.</summary>
     public Task<ObjectHandle> CreateAsync(ObjectsProtocol.Create create) =>

@@ -60,6 +60,8 @@ internal sealed class GroupHost : IGroupHost
     /// <summary>Opens the logs, and makes the machine. Its first effects wait for <see cref="Flush"/>.</summary>
     public void Start()
     {
+        // A group whose database was replaced fails its next commit, and is loaded again. It must not seal what it finds then.
+        Setup.Restores?.Refresh();
         ReadInviters();
         for (int attempt = 1; ; attempt++)
         {

@@ -53,6 +53,18 @@ internal static class GroupMessages
     /// <param name="Lose">Whether the user gives up the final writes that a takeover lacks.</param>
     public sealed record LoadNewestBase(bool Lose) : Command;
 
+    /// <summary>Ends the wait of all groups that this node seals. It has no outcome to wait for.</summary>
+    public sealed record Resume : Command;
+
+    /// <summary>Query for this node's wait after a restore. The response is a <see cref="Wait"/>.</summary>
+    public sealed record GetWait : Query;
+
+    /// <summary>The time that is left, which is zero if the group does not wait, and those who have not connected.</summary>
+    public sealed record Wait(long Seconds, Missing[] Missing);
+
+    /// <summary>A device with its person, or an open invitation with the person who has made it.</summary>
+    public sealed record Missing(string Key, string Person, bool IsLink);
+
     /// <summary>Runs a command that admits a person, but keeps her revoked devices out.</summary>
     public sealed record Excluding(IObjectCommand Admission, string[] Devices) : Command;
 

@@ -96,7 +96,9 @@ public sealed class GroupRestoreTests : TroubledClubs
     {
         await relay.DisposeAsync();
         CopyFolder(from, to);
-        return await StoringRelayAsync();
+        var started = await StoringRelayAsync();
+        await started.Peers.ResumeSealingAsync(Cancel);
+        return started;
     }
 
     private sealed class NextMonth : TimeProvider

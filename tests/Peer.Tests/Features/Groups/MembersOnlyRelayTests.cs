@@ -36,6 +36,7 @@ public sealed class MembersOnlyRelayTests : Towns
 
         CopyFolder("relay", "restored");
         await StartRelayAsync("restored");
+        await _relay.Peers.ResumeSealingAsync(Cancel);
         var phone = await ConnectAsync("phone");
         Assert.Contains(ofAnn.Id, await phone.Devices.AddAsync(words, Cancel));
         var club = await phone.Groups.OpenAsync<Club>("club", cancel: Cancel);

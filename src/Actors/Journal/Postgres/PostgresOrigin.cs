@@ -1,0 +1,26 @@
+using Npgsql;
+
+namespace Hhs.Actors;
+
+/// <summary>Reads the values of a PostgreSQL store that a restore changes, and that a restart or a crash does not.</summary>
+internal static class PostgresOrigin
+{
+    /// <summary>Returns a table's number, the server's identifier and its timeline.</summary>
+    /// <remarks>A restored dump has new tables. A recovery from an archive and the promotion of a standby each begin a new timeline.</remarks>
+    public static string Read(NpgsqlConnection connection)
+    {
+        try
+        {
+            // The timeline in pg_control_checkpoint() lags behind a promotion.
+            return (string)connection.Scalar(
+                $"SELECT concat_ws(' ', {Table}, system_identifier, left(pg_walfile_name(pg_current_wal_lsn()), 8)) FROM pg_control_system()")!;
+        }
+        // A hosted database may withhold these functions.
+        catch (PostgresException refused) when (!PostgresFaults.IsTransient(refused))
+        {
+            return (string)connection.Scalar($"SELECT {Table}::text")!;
+        }
+    }
+
+    private const string Table = "'setting'::regclass::oid";
+}
