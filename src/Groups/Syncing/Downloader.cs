@@ -91,8 +91,8 @@ internal sealed class Downloader(
     {
         if (peer.Known is null) return null;
         if (HasOtherLine(peer) && room.MayDownloadFrom(peer)) return new GetRoster(KnownSeals(peer.Side?.Roster ?? Roster, peer.SkippedTo));
-        if (HasLostBlocks(peer) && room.MayDownloadFrom(peer)) return new GetChapter(next.Id, logs.Chapters.CountOf(next));
-        if (peer.Known.Next is null || !access.IsTrusted(peer)) return null;
+        if (peer.Known.Next is null) return null;
+        if (!access.IsTrusted(peer)) return HasLostBlocks(peer) && room.MayDownloadFrom(peer) ? new GetChapter(next.Id, logs.Chapters.CountOf(next)) : null;
         if (HasMoreOf(peer, next) && room.MayDownloadFrom(peer) && !IsFilledByOther(peer, next))
             return new GetChapter(next.Id, logs.Chapters.CountOf(next) - (IsOnWrongBranch(next) ? 1 : 0));
         var files = wanted.Where(room.MayDownload).Select(request => request.File).Where(file => !peer.Failed.Contains(file));

@@ -179,7 +179,7 @@ internal sealed class GroupSync
             var own = isTrusted ? full : RosterFor(peer);
             if (own != peer.Told && (_own.IsSealer || !_holdings.IsDevice)) _uploader.Push(peer, own);
             if (peer.AskedForReserve != NeedsReserveOf(peer)) AskForReserve(peer);
-            peer.NeedsStatus |= peer.WasToldOfWait != _wait.IsWaiting || peer.WasAskedForBlocks != _downloader.HasLostBlocks(peer);
+            peer.NeedsStatus |= peer.WasToldOfWait != _wait.IsWaiting || peer.WasAskedForBlocks != (!isTrusted && _downloader.HasLostBlocks(peer));
             bool mustConfirm = peer.Received - peer.ReceivedAsTold >= GroupPeer.ConfirmBytes;
             if (own != peer.Told || peer.NeedsStatus || mustConfirm || news != _announced) SendStatus(peer, own);
             if (!isTrusted || peer.Known is null) continue;

@@ -314,6 +314,7 @@ public sealed class RestoreWaitTests
         _network.Connect(dora, Relay);
         TestNetwork.RequireDone(dora.Do(actions => actions.Join(link, dora.Cards)));
         Restore(backup);
+        Ann.Restart();
 
         _network.Sync(Relay, Ann);
         _network.Sync(Relay, dora, _bob, _cy);
