@@ -43,16 +43,13 @@ public sealed class GroupWaitTests : TroubledClubs
     public async Task A_copied_app_that_seals_names_the_missing_member_and_gets_its_own_post_back_from_her()
     {
         var ann = await NodeAsync("ann");
-        await using (var guest = Start("bob", ann)) await AdmitAsync(await OpenAsync(ann.Groups), guest.Groups);
+        string bob;
+        await using (var guest = Start("bob", ann)) bob = (await AdmitAsync(await OpenAsync(ann.Groups), guest.Groups)).Me;
         await ann.DisposeAsync();
         CopyFolder("ann", "backup");
         ann = await NodeAsync("ann");
         await FinalAsync(PostAsync(await OpenAsync(ann.Groups), "lost"));
-        string bob = await VisitAsync("bob", ann, async (_, club) =>
-        {
-            await ShowsFinalAsync(club, "lost");
-            return club.Me;
-        });
+        await using (var guest = Start("bob", ann)) await ShowsFinalAsync(await OpenAsync(guest.Groups), "lost");
         await ann.DisposeAsync();
 
         ann = await NodeAsync("backup");
