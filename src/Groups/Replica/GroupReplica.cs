@@ -117,7 +117,7 @@ internal sealed class GroupReplica : IOutbox
             return;
         }
         Parts.Absence.Advance(Sync.IsLevelWithSealer);
-        Parts.Wait.Advance(Sync.Peers.Where(Sync.HasShownLine), hasPeers: Sync.Peers.Count > 0);
+        Parts.Wait.Advance(Sync.Peers.Where(Sync.HasShownLine).SelectMany(peer => peer.Keys), hasPeers: Sync.Peers.Count > 0);
         for (long version = -1; version != Parts.Logs.Version;)
         {
             version = Parts.Logs.Version;

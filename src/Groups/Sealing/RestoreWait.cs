@@ -18,7 +18,7 @@ internal sealed class RestoreWait
     public RestoreWait(GroupLogs logs, OwnKeys own, GroupEnvironment environment)
     {
         (_logs, _own, _environment) = (logs, own, environment);
-        if (logs.Diary.Find(Note.RestoreWait) is not { } note) return;
+        if (logs.Diary.Find(Note.OwnWait) is not { } note) return;
         var reader = new FieldReader(note);
         _storeWaitId = reader.Long();
         if (!reader.Flag()) return;
@@ -43,14 +43,14 @@ internal sealed class RestoreWait
         IsWaiting && _wait!.IsLong && Roster.Members.Any(member => member.Right >= Right.Manage && !member.Readers.Exists(IsShown));
 
     /// <summary>Begins or ends the wait. Call it before sealing.</summary>
-    /// <param name="shown">The peers of which this node has all seals and blocks, or which are on another branch.</param>
+    /// <param name="shown">The keys of the peers of which this node has all seals and blocks, or which are on another branch.</param>
     /// <param name="hasPeers">True if any peer is connected.</param>
-    public void Advance(IEnumerable<GroupPeer> shown, bool hasPeers)
+    public void Advance(IEnumerable<KeyId> shown, bool hasPeers)
     {
         if (!_own.IsSealer) return;
         BeginStoreWait();
         if (_wait is null) return;
-        foreach (var key in shown.SelectMany(peer => peer.Keys).Where(key => Roster.FindReader(key) is { IsIn: true } reader && !IsShown(reader)))
+        foreach (var key in shown.Where(key => Roster.FindReader(key) is { IsIn: true } reader && !IsShown(reader)))
             _logs.Diary.Put(Note.ShownLine, key.Hash, default);
 
         var left = Left;
@@ -119,7 +119,7 @@ internal sealed class RestoreWait
         var writer = new FieldWriter().Long(_storeWaitId).Flag(wait is not null);
         if (wait is var (id, isLong, startedAt, endsAt))
             writer.Long(id).Flag(isLong).Long(Math.Max(0, startedAt.ToUnixTimeSeconds())).Long((long)endsAt.TotalMilliseconds);
-        _logs.Diary.Put(Note.RestoreWait, default, writer.ToArray());
+        _logs.Diary.Put(Note.OwnWait, default, writer.ToArray());
     }
 
     // A timer does not run while a device sleeps.
