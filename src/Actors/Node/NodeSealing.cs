@@ -53,6 +53,10 @@ internal sealed class NodeSealing : IDisposable
         {
             // The store reports its own failures.
         }
+        catch (Exception failure)   // An exception on a timer's thread would end the process.
+        {
+            _warn($"The relay's heartbeat was not stored: {failure.Message}");
+        }
         _heartbeat!.Change(HeartbeatInterval, Timeout.InfiniteTimeSpan);
     }
 
