@@ -38,16 +38,12 @@ public sealed record GroupTrouble(GroupTroubleKind Kind, string Text)
     /// <summary>The ids of the people whom the text names, in its order, so that an app can show its own names. A doubt can also name an invitation.</summary>
     public IReadOnlyList<string> People { get; init; } = Array.Empty<string>();
 
-    /// <summary>For <see cref="GroupTroubleKind.Undone"/>, the entries of the writes, at most the last 1,000.</summary>
-    public IReadOnlyList<ContentHash> Writes { get; init; } = Array.Empty<ContentHash>();
-
     /// <summary>For <see cref="GroupTroubleKind.Doubts"/>, an id for each doubted person, device, invitation and ownership.</summary>
     public IReadOnlyList<string> Doubts { get; init; } = Array.Empty<string>();
 
     /// <summary>Returns true if all values are equal, including the items of the lists.</summary>
     public bool Equals(GroupTrouble? other) =>
-        other is not null && (Kind, Text) == (other.Kind, other.Text)
-        && People.SequenceEqual(other.People) && Writes.SequenceEqual(other.Writes) && Doubts.SequenceEqual(other.Doubts);
+        other is not null && (Kind, Text) == (other.Kind, other.Text) && People.SequenceEqual(other.People) && Doubts.SequenceEqual(other.Doubts);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Kind, Text);
@@ -86,9 +82,6 @@ public enum GroupTroubleKind
 
     /// <summary>The sealer is a device that was removed, so an owner should take the group over. Only owners see this.</summary>
     SealerLeft,
-
-    /// <summary>A takeover has undone final writes of this device within the last week.</summary>
-    Undone,
 
     /// <summary>A takeover has undone this device's admission. The device asks again, but may need a new invitation.</summary>
     NotAdmitted,

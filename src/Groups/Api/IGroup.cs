@@ -72,6 +72,7 @@ public interface IGroup<T> where T : class
     Task<bool> IsFinalAsync<TItem>(Func<T, MapMember<TItem>> map, string key, CancellationToken cancel = default) where TItem : notnull;
 
     /// <summary>Returns this device's rolled-back transactions that are neither retried nor dismissed. Both work once the rollback is final.</summary>
+    /// <remarks>It also has an entry for each item that a restore or a takeover has undone: see <see cref="LostTransaction{T}.IsUndone"/>.</remarks>
     /// <param name="skip">The number of results to skip.</param>
     /// <param name="most">The maximum number of results.</param>
     /// <param name="cancel">Cancels the wait.</param>
@@ -137,11 +138,11 @@ public interface IGroup<T> where T : class
     /// <remarks>Delete the items first. Another device's deletion must be final. Each other member's device erases them when it next syncs.</remarks>
     /// <param name="cancel">Cancels the wait. The request stays queued.</param>
     /// <returns>Sentences for the user that name the copies which the call cannot reach.</returns>
-    /// <exception cref="HhsException">You are no owner, or the sealer stays away for a minute.</exception>
+    /// <exception cref="HhsException">You are no owner, the sealer stays away for a minute, or the group undoes writes meanwhile.</exception>
     Task<IReadOnlyList<string>> ForgetAsync(CancellationToken cancel = default);
 
     /// <summary>Makes another relay or device the sealer, for example because the relay's key is lost. It needs an owner's recovery phrase.</summary>
-    /// <remarks>Final writes that this device cannot get are rolled back. Their devices send them again, and report that.</remarks>
+    /// <remarks>Final writes that this device cannot get are undone. Each device that had them lists their items in its review.</remarks>
     /// <param name="sealer">The address or key id of the new sealer, or null for this device.</param>
     /// <param name="words">An owner's recovery phrase. Null takes the phrase that is still stored on this device.</param>
     /// <param name="cancel">Cancels the wait.</param>

@@ -43,6 +43,9 @@ internal sealed class ChapterLog(IGroupStore store, ContentHash group, ContentHa
     /// <summary>Returns true if this copy has the seals up to a place, and not those of another branch.</summary>
     public bool Reaches(ChapterPlace place) => place.Count <= Count && (place.Count == 0 || SealAt(place.Count).Id == place.Tip);
 
+    /// <summary>Works like <see cref="Reaches"/>, and also counts the records that belong to another line.</summary>
+    public bool Stores(ChapterPlace place) => place.Count <= store.CountOf(name) && (place.Count == 0 || BlockAt(place.Count).Id == place.Tip);
+
     public IReadOnlyList<(KeyId Author, int Block)> WelcomesFor(KeyId reader) => _welcomes.GetValueOrDefault(reader) ?? [];
 
     /// <summary>Returns the reason why a block is not this copy's next, or null. The caller verifies its signatures.</summary>

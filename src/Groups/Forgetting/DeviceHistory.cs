@@ -2,15 +2,16 @@ namespace Hhs.Groups;
 
 /// <summary>All that a device keeps about its chapters apart from their blocks: states, seeds and verdicts. <see cref="Dropper"/> shortens it.</summary>
 internal sealed class DeviceHistory(
-    GroupLogs logs, ChapterSeeds seeds, BaseLoader loader, BaseChecker bases, GroupReader reader, Review review, UndoneWrites undone)
+    GroupLogs logs, ChapterSeeds seeds, BaseLoader loader, BaseChecker bases, GroupReader reader, Review review, UndoneWrites undone,
+    OwnVerdicts verdicts)
 {
     private (ContentHash Head, Origin? Origin, int Checks, long Requests, int RequestCount) _filesCheckedFor;
 
-    public OwnVerdicts Verdicts { get; } = new(logs, reader, review, undone);
+    public OwnVerdicts Verdicts => verdicts;
 
     public bool HasState => loader.Origin is not null;
 
-    /// <summary>True if the device has read up to the present, and has taken back the writes that a takeover has undone.</summary>
+    /// <summary>True if the device has read up to the present, and has listed the writes that a takeover has undone.</summary>
     public bool IsSettled => reader.IsCurrent && loader.FirstChapter is not null && !undone.IsUnchecked;
 
     /// <summary>Returns true if the device has its own state at a base, or begins at a later one.</summary>
@@ -19,15 +20,9 @@ internal sealed class DeviceHistory(
     /// <summary>Makes the own state at a base the origin, unless the origin is later. Returns false if that state's file is damaged.</summary>
     public bool TryBeginAt(JudgedSeal sealedBase)
     {
-        if (BeginsAtOrAfter(sealedBase))
-        {
-            // A device that has loaded a base still has its earlier writes until now.
-            if (loader.Origin!.TryLoad(logs.Files) is { } origin) undone.OnDropped(origin);
-            return true;
-        }
-
+        if (BeginsAtOrAfter(sealedBase)) return true;
         var own = bases.OwnStateAt(sealedBase)!;
-        if (own.TryLoad(logs.Files) is not { } state)
+        if (own.TryLoad(logs.Files) is null)
         {
             logs.Files.Drop(own.File);
             return false;
@@ -36,7 +31,6 @@ internal sealed class DeviceHistory(
         // A device that began with a loaded base still relies on a manager's word, so it must still hear of contests.
         var loaded = loader.Origin!.Seal;
         loader.SetOrigin(own with { Seal = loaded == default || bases.IsDisputed(sealedBase) ? loaded : sealedBase.Id });
-        undone.OnDropped(state);
         return true;
     }
 
@@ -51,7 +45,7 @@ internal sealed class DeviceHistory(
 
     public void OnOldSpaceDeleted() => review.OnOldSpaceDeleted();
 
-    /// <summary>Drops all files but the origin, the newest base, the pending bases, and the own states at the given bases.</summary>
+    /// <summary>Drops all files but the origin, the newest base, the pending bases, left branches, and the own states at the given bases.</summary>
     public void DropUnusedFiles(JudgedSeal?[] wanted)
     {
         var (roster, requests) = (logs.Roster, logs.Requests.List);
@@ -62,7 +56,7 @@ internal sealed class DeviceHistory(
         var named = requests.Entries.Select(entry => entry.Body).Append(loader.Newest).OfType<Request.Base>().Select(request => request.File);
         var coming = wanted.Append(roster.Bases is [.., var newest] ? newest : null).OfType<JudgedSeal>().Where(each => !BeginsAtOrAfter(each));
         var states = coming.Select(bases.OwnStateAt).Append(loader.Origin).OfType<Origin>();
-        logs.Files.KeepOnly(named.Concat(states.Select(state => state.File)));
+        logs.Files.KeepOnly(named.Concat(states.Select(state => state.File)).Concat(undone.Files));
     }
 
     private bool BeginsAtOrAfter(JudgedSeal sealedBase) => loader.FirstChapter?.Index >= logs.Roster.ChapterAt(sealedBase.Number).Index;

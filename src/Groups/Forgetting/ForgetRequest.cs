@@ -30,11 +30,14 @@ internal sealed class ForgetRequest
     public Wish Begin()
     {
         if (_own.Right < Right.Own) return Wish.Done(NoOwner);
-
-        // Final writes count too, because a takeover may return them to the outbox.
-        long lastFinal = _own.All.Max(key => _reader.Final?.NumberOf(key.Signing.KeyId) ?? 0);
-        Save(new(Math.Clamp(lastFinal, _outbox.HighestNumber, FieldReader.LongMax), Head: default, FirstSeal: 0));
+        Save(new(_outbox.HighestNumber, Head: default, FirstSeal: 0));
         return _wish;
+    }
+
+    /// <summary>Fails the request, because the deletions that it is for may be among the undone writes.</summary>
+    public void OnItemsUndone()
+    {
+        if (IsUnderWay) Finish(WentBack);
     }
 
     /// <summary>Ends the request if its base is sealed, or this device is no owner's any more.</summary>
@@ -71,7 +74,7 @@ internal sealed class ForgetRequest
 
     private Roster Roster => _logs.Roster;
 
-    // A takeover may have undone the deletions, which are then sent again.
+    // A takeover may have undone the chapter's end.
     private bool IsValid(Progress progress) => Roster.Find(progress.Head)?.Number >= Roster.Reigns[^1].Number;
 
     // The sealer may have deletions, and chapters, that this device has not seen. Only an own request is known to be sealed after those.
@@ -94,6 +97,9 @@ internal sealed class ForgetRequest
         (_progress, _wish) = (null, new());
         _logs.Diary.Remove(Note.Forget);
     }
+
+    public static readonly Reject WentBack =
+        Ruling.No("the group has gone back to an earlier state, so deleted items may be back: see the review, and erase again");
 
     private const int Undecided = int.MaxValue - 1;
     private static readonly Reject NoOwner = Ruling.No("only an owner lets the group forget");

@@ -56,9 +56,7 @@ internal sealed class ForgetRequests(GroupContext context, StoreEraser eraser) :
     private object OutcomeOf(Wish wish)
     {
         if (wish.Error is { } why) return why;
-
-        // A takeover has undone the base. The caller then sends the command again.
-        if (wish.IsDone && Replica.Parts.Forget.IsUndone) return new GroupMessages.Outcome(null, null);
+        if (wish.IsDone && Replica.Parts.Forget.IsUndone) return ForgetRequest.WentBack;
         if (FindAwaited(wish) is { } awaited) return new GroupMessages.Outcome(null, awaited);
         _isSealerClean = Replica.Own.IsSealer || ErasureOfSealer() == Erasure.Done;
         _hasSealerSpared = Replica.Sync.Peers.Any(peer => Replica.Sync.Access.IsSealer(peer) && peer.Status is { HasSparedFiles: true });

@@ -45,5 +45,11 @@ internal static class GroupTransactions
         return false;
     }
 
-    private static bool IsAmendment(Literal.Map transaction) => transaction.Text("action") == "rules";
+    /// <summary>Returns the operations of a transaction that has passed <see cref="CheckForm"/>.</summary>
+    public static IEnumerable<(string Map, string Key, string Action)> OperationsOf(Literal.Map transaction) =>
+        from Literal.Map operation in (transaction["ops"] as Literal.Array)?.Items.ToArray() ?? []
+        let payload = (Literal.Map)operation["payload"]!
+        select (operation.Text("member")!, GroupPayloads.KeyOf(payload), payload.Text("action")!);
+
+    public static bool IsAmendment(Literal.Map transaction) => transaction.Text("action") == "rules";
 }

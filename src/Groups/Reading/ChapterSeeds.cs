@@ -38,6 +38,13 @@ internal sealed class ChapterSeeds(GroupLogs logs, ReceivedSecrets secrets, Grou
     public IEnumerable<byte[]> AllKeysOf(ContentHash chapter) =>
         TrueSeeds().Where(each => each.Chapter == chapter).Select(each => GroupCrypto.ChapterKey(chapter, each.Seed.Span, secrets.GroupSecret));
 
+    /// <summary>Decrypts the transactions among stored entries, of any branch.</summary>
+    public IEnumerable<OpenedWrite> Open(IEnumerable<GroupEntry> entries) =>
+        from chapter in entries.Where(entry => entry.Body is ChapterEntry.Transaction).GroupBy(entry => ((ChapterEntry)entry.Body).ChapterId)
+        from key in AllKeysOf(chapter.Key)
+        from write in chapter.Select(entry => OpenedWrite.TryOpen(logs.Group, entry, key)).OfType<OpenedWrite>()
+        select write;
+
     /// <summary>The chapters of which this device has had a seed.</summary>
     public IEnumerable<ContentHash> OpenedChapters => TrueSeeds().Select(each => each.Chapter).Distinct();
 

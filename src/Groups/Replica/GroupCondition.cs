@@ -56,9 +56,6 @@ internal sealed record GroupCondition
     /// <summary>True if the device has read the group, but a takeover has undone its admission.</summary>
     public bool IsAdmissionUndone { get; init; }
 
-    /// <summary>The number of the own final writes that a takeover has recently undone, and whether it has also undone dropped ones.</summary>
-    public (int Repeated, bool HasLost) Undone { get; init; }
-
     /// <summary>True while the device shares no writes, because it doubts somebody or knows a removal that is not sealed yet.</summary>
     public bool IsHoldingBack { get; init; }
 
@@ -113,7 +110,6 @@ internal sealed record GroupCondition
             SealerLag = sync.Peers.FirstOrDefault(sync.Access.IsSealer) is { IsHeard: true } sealer ? LagOf(sealer, parts) : SealerLag.None,
             AwaitsPin = parts.Joining.AwaitsPin,
             IsAdmissionUndone = parts.Loader.Origin is not null && parts.Own.Device is null,
-            Undone = (parts.Undone.Reported.Repeated.Count(), parts.Undone.Reported.HasLostWrites),
             IsHoldingBack = parts.Own.IsIn && parts.Doubts.HoldsBack,
             IsDiskFull = isDiskFull,
             IsPeerFull = sync.IsRelayFull,

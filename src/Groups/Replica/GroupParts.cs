@@ -17,7 +17,7 @@ internal sealed class GroupParts
         Review = new(logs, observer);
         Outbox = new(logs, Own, Review, observer, environment);
         PendingWrites = new(logs, Own, Outbox, observer);
-        Undone = new(logs, Own, Seeds, Outbox, environment);
+        Undone = new(logs, Own, Seeds, Loader, Reader, Review, observer);
         Wishes = new(logs, Own, environment);
         Joining = new(logs, Own, Wishes);
         Welcomer = new(logs, Own, Secrets, Seeds, Loader);
@@ -40,7 +40,8 @@ internal sealed class GroupParts
         Push = new(logs, Own, Holdings, Sync, Sealer, environment);
         Renewal = new(logs, Own, Reader, Loader, BaseWriter, environment);
         Forget = new(logs, Own, Reader, Outbox, BaseWriter);
-        Dropper = new(logs, Own, Holdings, new(logs, Seeds, Loader, Bases, Reader, Review, Undone), environment);
+        var verdicts = new OwnVerdicts(logs, Own, Seeds, Reader, Review, Outbox);
+        Dropper = new(logs, Own, Holdings, new(logs, Seeds, Loader, Bases, Reader, Review, Undone, verdicts), environment);
         AttachmentEraser = new(logs, Own, Reader, Dropper, SeenAttachments, NamedAttachments, ActiveDevices, environment);
     }
 

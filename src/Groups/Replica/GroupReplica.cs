@@ -30,7 +30,7 @@ internal sealed class GroupReplica : IOutbox
         Parts.Reader.Judged += OnJudged;
         Parts.Reader.Replaced += OnReplaced;
         Parts.Reader.BaseLoaded += OnBaseLoaded;
-        Parts.Undone.WatchTakeovers();
+        Parts.Undone.Listed += Parts.Forget.OnItemsUndone;
         logs.Switched += (_, seals) => Parts.Dropper.OnSwitched(seals[0]);
         logs.Switched += (_, _) => Parts.Loader.MustSkip = false;   // The new line may lack that base, and have the missing chapters.
         logs.Switched += (old, seals) => Actions.RepeatDemotions(old, seals[0].Number);
@@ -137,7 +137,11 @@ internal sealed class GroupReplica : IOutbox
 
     public ContentHash Add(Literal.Map transaction) => Parts.Outbox.Add(transaction, HighestOwnNumber);
 
-    public void Dismiss(ContentHash id) => Parts.Review.Dismiss(id);
+    public void Dismiss(ContentHash id)
+    {
+        Parts.Review.Dismiss(id);
+        Parts.Undone.List.Dismiss(id);
+    }
 
     public void ReloadKeys()
     {
@@ -195,14 +199,15 @@ internal sealed class GroupReplica : IOutbox
         bool hasOrigin = Parts.Loader.Origin is not null;
         if (!hasOrigin && (Own.Device is null || !Parts.Joining.Accepts(Roster))) return false;
         var reader = Parts.Reader;
+        Parts.Undone.BeforeReading();
         reader.Advance();
         if (!Parts.Loader.MustSkip && Parts.Takeovers.NeedsBase)
         {
             Parts.Loader.MustSkip = true;
             reader.Advance();
         }
+        Parts.Undone.AfterReading(_environment.Random);
         Parts.PendingWrites.Advance(reader);
-        if (reader.IsCurrent) Parts.Undone.Report(reader.Final!);
         Parts.Outbox.GiveUpHopeless(reader.IsCurrent ? reader.Final : null);
         if (reader.PresentSeed?.Key is not null) Own.Phrase = null;
         return true;
@@ -239,16 +244,19 @@ internal sealed class GroupReplica : IOutbox
         bool wasContested = former?.IsContestedIn(Roster) == true;
         Parts.Review.OnBaseLoaded(loaded, areVerdictsUncertain: wasContested || Parts.Undone.IsUnchecked);
         Parts.SeenAttachments.OnBegun(loaded.State);
-        if (Parts.Undone.IsUnchecked) Parts.Undone.TakeBackPassed(loaded);
         if (!wasContested) return;
-        Parts.Undone.OnContestedStateReplaced(loaded);
         Parts.Loader.WithdrawOwnContest();
+
+        // A false state may have shown own writes as live, although the group refused them.
+        Parts.Logs.Diary.Archive.Remove(Note.DroppedVerdicts);
+        if (Own.All.Any(key => loaded.NumberOf(key.Signing.KeyId) > 0))
+            _environment.Warn("this device has replaced contested items by a newer base. Its earlier writes may not count there, and cannot be repeated");
     }
 
     private void OnReplaced(FinalState state, bool isRewind)
     {
         Parts.PendingWrites.Clear();
         _observer.Reset(state.State.Items);
-        if (isRewind || Parts.Undone.IsUnchecked) Parts.Undone.TakeBack(state);
+        if (isRewind) Parts.Undone.OnWentBack();
     }
 }

@@ -66,14 +66,7 @@ internal static class GroupTroubles
         if (condition.AwaitsPin)
             yield return new(GroupTroubleKind.Behind, "No peer has sent the group as your other devices know it. If that lasts, ask for a new invitation.");
         if (condition.IsAdmissionUndone)
-            yield return new(GroupTroubleKind.NotAdmitted, $"{WentBack} this device's admission. If that lasts, ask for a new invitation.");
-        if (condition.Undone.Repeated is > 0 and var count)
-        {
-            string text = $"{WentBack} {count} of your final writes. Each is sent again, and goes to your review if it is refused.";
-            yield return new(GroupTroubleKind.Undone, text) { Writes = replica.Parts.Undone.Reported.Repeated.TakeLast(WritesMax).ToArray() };
-        }
-        if (condition.Undone.HasLost)
-            yield return new(GroupTroubleKind.Undone, $"{WentBack} older final writes of yours. This device cannot repeat them: tell an owner.");
+            yield return new(GroupTroubleKind.NotAdmitted, $"{EntryJudge.WentBack} this device's admission. If that lasts, ask for a new invitation.");
     }
 
     private static GroupTrouble OwnWaitOf(RestoreWait wait)

@@ -97,7 +97,9 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
         }
         else
         {
+            if (transaction["ops"] is Literal.Array { Items: [] }) return RefusalOf(OnlyNotice);
             if (outbox.WhyNotWritable is { } unwritable) return new(unwritable);
+            if (TransactionLimits.Check(transaction) is { } tooLarge) return new(tooLarge);
             if (RefusalAt(now, transaction) is { } refused) return refused;
             Add(transaction, written);
         }
@@ -113,7 +115,7 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
         { Verdict.IsLive: true } => RefusalOf(new(new SettledReason.Revived(), null, "the transaction is live: there is nothing to resolve")),
         { Author: var person } when person != view.OwnPerson => RefusalOf(NotOwn),
         { IsFinal: false } => RefusalOf(NotFinal),
-        _ => RefusalOf(new(new SettledReason.Resolved(), null, "the transaction has been resolved already, or another of your devices wrote it")),
+        _ => RefusalOf(new(new SettledReason.Resolved(), null, "the transaction has been resolved already or replaced, or another of your devices wrote it")),
     };
 
     private void Add(Literal.Map transaction, List<ContentHash> written)
@@ -147,6 +149,8 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
     private static SpaceRefusal BuiltInRefusal(string text) => new(EntryJudge.Refusal(text), null, text);
 
     private static readonly SpaceRefusal NotOwn = BuiltInRefusal("Only its author may retry or dismiss a transaction.");
+
+    private static readonly SpaceRefusal OnlyNotice = BuiltInRefusal("This entry has no write to retry. Repeat the change yourself, or dismiss the entry.");
 
     private static readonly SpaceRefusal NotFinal =
         BuiltInRefusal("The rollback is not final, so the transaction can still count. Retry or dismiss it once it is final.");

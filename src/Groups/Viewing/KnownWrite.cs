@@ -19,10 +19,7 @@ internal sealed class KnownWrite(GroupWrite write)
     public Dictionary<string, ItemMap>? Seen { get; set; }
 
     /// <summary>The items that the write names in its operations.</summary>
-    public IEnumerable<(string Map, string Key)> Items =>
-        ((Write.Transaction["ops"] as Literal.Array)?.Items.ToArray() ?? []).Cast<Literal.Map>()
-            .Select(operation => (operation.Text("member")!, GroupPayloads.KeyOf((Literal.Map)operation["payload"]!)))
-            .Distinct();
+    public IEnumerable<(string Map, string Key)> Items => GroupTransactions.OperationsOf(Write.Transaction).Select(each => (each.Map, each.Key)).Distinct();
 
     /// <summary>Removes the conditions and values of a final transaction, and keeps its <see cref="Items"/>.</summary>
     public void ForgetValues()

@@ -44,7 +44,7 @@ internal sealed class KnownWrites
         if (_pendingById.ContainsKey(id)) return null;
         var known = FindInReview(id) ?? _recalled.Find(id) ?? _recent.Find(id);
         if (known is not null && !MayBeUndone(known)) return known;
-        // A base drops the chapter that had the verdict. Had a takeover undone the write, it would be pending again.
+        // A base drops the chapter that had the verdict. Had a takeover undone the write, it would have a new verdict.
         if (askGroup?.Invoke(id) is not var (write, verdict)) return known is { Write.IsOwn: true } ? WithoutErased(known) : null;
         known = new(write) { Verdict = verdict, FinalPlace = VerdictCount };
         _recalled.Set(id, known);

@@ -48,13 +48,12 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
         return write.Id;
     }
 
-    /// <summary>Takes back an own write that a peer or an undone chapter has. Returns false if it is here already, or was refused.</summary>
-    public bool Restore(OpenedWrite write)
+    /// <summary>Takes back an own write that a peer has, unless it is here already, or was refused or undone.</summary>
+    public void Restore(OpenedWrite write)
     {
-        if (_byId.ContainsKey(write.Id) || review.WasRefused(write.Id)) return false;
+        if (_byId.ContainsKey(write.Id) || review.WasRefused(write.Id)) return;
         logs.Diary.Put(Note.OutboxWrite, write.Id, write.Write(new()).ToArray());
         Show(write);
-        return true;
     }
 
     /// <summary>Returns a device's writes with a higher number, in order.</summary>

@@ -9,26 +9,28 @@ namespace Hhs.Groups;
 /// </remarks>
 internal sealed class OwnVerdicts
 {
-    private readonly Diary _diary;
+    private readonly GroupLogs _logs;
+    private readonly OwnKeys _own;
+    private readonly ChapterSeeds _seeds;
     private readonly GroupReader _reader;
     private readonly Review _review;
-    private readonly UndoneWrites _ownWrites;
+    private readonly Outbox _outbox;
     private readonly Dictionary<ContentHash, Marks> _sealed = [];
     private bool _hasReadChapters;   // A start from a snapshot skips blocks, so the first miss reads their own writes.
 
-    public OwnVerdicts(GroupLogs logs, GroupReader reader, Review review, UndoneWrites ownWrites)
+    public OwnVerdicts(GroupLogs logs, OwnKeys own, ChapterSeeds seeds, GroupReader reader, Review review, Outbox outbox)
     {
-        (_diary, _reader, _review, _ownWrites) = (logs.Diary, reader, review, ownWrites);
+        (_logs, _own, _seeds, _reader, _review, _outbox) = (logs, own, seeds, reader, review, outbox);
         reader.Judged += (write, _, _, _) =>
         {
-            if (ownWrites.IsOwn(write)) _sealed[write.Id] = MarksOf(write);
+            if (own.Find(write.Device) is not null) _sealed[write.Id] = MarksOf(write);
         };
     }
 
     /// <summary>Returns null if the write is pending, is another device's, or is older than the note reaches.</summary>
     public OwnVerdict? Find(ContentHash id)
     {
-        if (_ownWrites.IsPending(id) || (FindDropped(id) ?? FindKept(id)) is not { } marks) return null;
+        if (_outbox.Find(id) is not null || (FindDropped(id) ?? FindKept(id)) is not { } marks) return null;
         return new(marks.HasFlag(Marks.Amendment) ? "rules" : "transact", Counts: !marks.HasFlag(Marks.Refused));
     }
 
@@ -42,11 +44,11 @@ internal sealed class OwnVerdicts
         _hasReadChapters = false;
         byte[] all = [.. Dropped, .. added];
         if (all.Length == 0) return;
-        _diary.Archive.Compact();
-        _diary.Archive.Put(Note.DroppedVerdicts, default, all[Math.Max(0, all.Length - (DroppedMax * (PrefixBytes + 1)))..]);
+        _logs.Diary.Archive.Compact();
+        _logs.Diary.Archive.Put(Note.DroppedVerdicts, default, all[Math.Max(0, all.Length - (DroppedMax * (PrefixBytes + 1)))..]);
     }
 
-    private ReadOnlySpan<byte> Dropped => _diary.Archive.Find(Note.DroppedVerdicts).GetValueOrDefault().Span;
+    private ReadOnlySpan<byte> Dropped => _logs.Diary.Archive.Find(Note.DroppedVerdicts).GetValueOrDefault().Span;
 
     private Marks? FindDropped(ContentHash id) =>
         Dropped.IndexOf(PrefixOf(id)) is >= 0 and var at && at % (PrefixBytes + 1) == 0 ? (Marks)Dropped[at + PrefixBytes] : null;
@@ -62,15 +64,17 @@ internal sealed class OwnVerdicts
     }
 
     // A block can be stored before the device has read it, and a write in it has no verdict until then.
-    private IEnumerable<OpenedWrite> SealedIn(Func<Chapter, bool> isWanted) => _ownWrites.OpenedInLine.Where(isWanted).SelectMany(ReadableIn)
-        .Where(write => write.Number <= _reader.Final?.NumberOf(write.Device) && !_ownWrites.IsPending(write.Id));
+    private IEnumerable<OpenedWrite> SealedIn(Func<Chapter, bool> isWanted) => _seeds.OpenedChapters.Select(_logs.Roster.FindChapter).OfType<Chapter>()
+        .Where(isWanted).OrderBy(chapter => chapter.Index).SelectMany(ReadableIn)
+        .Where(write => write.Number <= _reader.Final?.NumberOf(write.Device) && _outbox.Find(write.Id) is null);
 
     // A damaged old block must not hold up an erasure.
     private List<OpenedWrite> ReadableIn(Chapter chapter)
     {
         try
         {
-            return [.. _ownWrites.OwnWritesInLine(chapter)];
+            var blocks = Enumerable.Range(1, _logs.Chapters.CountOf(chapter)).Select(_logs.Chapters.Of(chapter).BlockAt);
+            return [.. _seeds.Open(blocks.SelectMany(block => block.Entries).Where(entry => _own.Find(entry.Author) is not null))];
         }
         catch (Exception damage) when (damage is InvalidDataException or JournalException { Fault: JournalFault.DamagedRecord })
         {

@@ -34,6 +34,18 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
     /// <summary>Records a refusal from the space before an upgrade. It counts as one of the first chapter.</summary>
     public void Adopt(OpenedWrite write, SettledReason reason, bool isShown) => Add(write, reason, logs.Roster.Chapters[0], isShown);
 
+    /// <summary>Records that a final write does not count any more, so that it never returns to the outbox.</summary>
+    /// <param name="write">The write.</param>
+    /// <param name="items">The final items.</param>
+    /// <param name="isShown">False if the <see cref="UndoneList"/> has its items.</param>
+    public void AddUndone(OpenedWrite write, GroupItems items, bool isShown)
+    {
+        if (WasRefused(write.Id) || logs.Diary.Has(Note.OutboxWrite, write.Id)) return;
+        var reason = EntryJudge.Refusal($"{EntryJudge.WentBack} this write.");
+        Add(write, reason, logs.Roster.Present, isShown);
+        if (!isShown) observer.AddFinal(write.At(logs.Roster, logs.Roster.Head.Number, isOwn: true), new(Fate.Void, reason), items);
+    }
+
     public void Dismiss(ContentHash write)
     {
         if (!logs.Diary.Has(Note.ReviewItem, write)) return;

@@ -1,107 +1,142 @@
 namespace Hhs.Groups;
 
-/// <summary>Returns this device's final writes to the outbox when it must read chapters again. Those that are found again leave it at once.</summary>
-internal sealed class UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds seeds, Outbox outbox, GroupEnvironment environment)
+/// <summary>Finds out what a change of line has undone, and puts that on the <see cref="UndoneList"/>. It sends nothing again.</summary>
+/// <remarks>
+/// The commit in which the device leaves a branch stores the state that it has shown there. Once it has read the new line, it compares both.
+/// It drops no chapter in between. Source: docs/protocol/groups.md#undone-writes.
+/// </remarks>
+internal sealed class UndoneWrites
 {
-    private bool _hasGoneBack;
+    private readonly GroupLogs _logs;
+    private readonly OwnKeys _own;
+    private readonly ChapterSeeds _seeds;
+    private readonly BaseLoader _loader;
+    private readonly GroupReader _reader;
+    private readonly Review _review;
+    private readonly List<LeftBranch> _left;
+    private LeftBranch? _beforeReading;
 
-    public UndoneReport Reported { get; } = new(logs.Diary, environment);
-
-    /// <summary>True if the device has not read the new line since a takeover. After a restart, it then cannot tell what was undone.</summary>
-    public bool IsUnchecked => logs.Diary.Has(Note.TakenOver);
-
-    /// <summary>The chapters of the line of which this device has had a seed.</summary>
-    public IEnumerable<Chapter> OpenedInLine => seeds.OpenedChapters.Select(logs.Roster.FindChapter).OfType<Chapter>().OrderBy(chapter => chapter.Index);
-
-    public bool IsOwn(OpenedWrite write) => own.Find(write.Device) is not null;
-
-    /// <summary>Returns true if an own write has no final verdict, or has lost it.</summary>
-    public bool IsPending(ContentHash write) => outbox.Find(write) is not null;
-
-    public void WatchTakeovers()
+    public UndoneWrites(GroupLogs logs, OwnKeys own, ChapterSeeds seeds, BaseLoader loader, GroupReader reader, Review review, IWriteObserver observer)
     {
-        logs.Switched += (_, _) => OnTakeover();
+        (_logs, _own, _seeds, _loader, _reader, _review) = (logs, own, seeds, loader, reader, review);
+        (List, _left) = (new(logs, own, observer), [.. LeftBranch.In(logs)]);
+        logs.Switched += (old, seals) => OnSwitched(old, seals[0].Number);
         logs.Extending += decision =>
         {
-            if (decision.Kind == EntryKind.Takeover) OnTakeover();
+            if (decision.Kind == EntryKind.Takeover) OnLineChanged();
         };
     }
 
-    /// <summary>Takes back the own writes that the state does not have yet, from all chapters and branches.</summary>
-    public void TakeBack(FinalState state)
-    {
-        _hasGoneBack = true;
+    /// <summary>Raised when items are listed.</summary>
+    public event Action? Listed;
 
-        // The chapters before a loaded base count too, because the device has not seen on which branch they have ended.
-        var writes = seeds.OpenedChapters.SelectMany(OwnWritesIn);
-        foreach (var write in writes.Where(write => write.Number > state.NumberOf(write.Device)).OrderBy(write => write.Number).ToList())
-        {
-            if (outbox.Restore(write)) Reported.AddCandidate(write.Id);
-        }
+    public UndoneList List { get; }
+
+    /// <summary>True if the device has not read the new line since a takeover or a change of line.</summary>
+    public bool IsUnchecked => _logs.Diary.Has(Note.TakenOver);
+
+    /// <summary>The files of the stored states.</summary>
+    public IEnumerable<ContentHash> Files => _left.Select(left => left.File).OfType<ContentHash>();
+
+    public void BeforeReading() => _beforeReading = Shown;
+
+    /// <summary>Call it when the reader replaces its state. Even a skip to a base can leave a branch.</summary>
+    public void OnWentBack() => Leave(_beforeReading);
+
+    /// <summary>Lists what is undone, or stores the branches until the device can tell.</summary>
+    public void AfterReading(IRandomSource random)
+    {
+        // A removed device reads no further.
+        bool hasRead = _reader.IsCurrent || (_own.WasRemoved && _reader.Final is { } final && _left.TrueForAll(left => left.Place != final.Place));
+        if (hasRead) Check(_reader.Final!.State);
+        foreach (var left in _left.Where(left => left.File is null)) left.Save(_logs, random);
+        if (_reader.Final is { } shown) List.Show(shown.State.Items, _reader.IsCurrent);
+        _beforeReading = null;
     }
 
-    /// <summary>Takes back the own writes of undone blocks whose numbers a loaded base has passed. The outbox then calls their outcome unknown.</summary>
-    /// <remarks>The base's number can be that of another write, from before a restore.</remarks>
-    public void TakeBackPassed(FinalState loaded)
+    private Roster Roster => _logs.Roster;
+
+    private LeftBranch? Shown => _reader.Final is { } final ? new(final.State, final.Place, _reader.At, _loader.Origin!.Chapter) : null;
+
+    private void Leave(LeftBranch? branch)
     {
-        var inLine = OpenedInLine.SelectMany(OwnWritesInLine).Select(write => write.Id);
-        var undone = seeds.OpenedChapters.SelectMany(OwnWritesIn).ExceptBy(inLine, write => write.Id);
-        foreach (var write in undone.Where(write => write.Number <= loaded.NumberOf(write.Device)).ToList()) outbox.Restore(write);
+        if (branch is not null && !_left.Exists(left => left.Place == branch.Place)) _left.Add(branch);
     }
 
-    /// <summary>Warns of the writes that reading again has not found. Call it once the device has read up to the present.</summary>
-    public void Report(FinalState current)
+    private void OnLineChanged()
     {
-        if (_hasGoneBack) ReportDropped(current);
-        _hasGoneBack = false;
-        foreach (var write in Reported.Finish(IsPending))
-            environment.Warn($"write {write} was final, but the group has gone back to an earlier state. The write is sent again, and may be refused");
-        logs.Diary.Remove(Note.TakenOver);
+        if (!IsUnchecked) _logs.Diary.Put(Note.TakenOver, default, HasLeftBranch);
+        Leave(Shown);
     }
 
-    /// <summary>Notes the last own write before the state at which the device now begins. It can no longer repeat that write.</summary>
-    public void OnDropped(GroupState origin)
+    private void OnSwitched(Roster old, int parted)
     {
-        foreach (var device in own.All.Select(key => key.Signing.KeyId).Where(origin.Numbers.ContainsKey))
-            logs.Diary.Put(Note.DroppedWrite, device.Hash, new FieldWriter().Long(Math.Clamp(origin.Numbers[device], 0, FieldReader.LongMax)).ToArray());
+        OnLineChanged();
+        if (_loader.Origin is null) return;
+        var people = old.Line.Skip(parted).SelectMany(seal => seal.Rights).Select(change => change.Person).Distinct();
+        List.Add(people.Where(person => old.RightOf(person) != Roster.RightOf(person)).Select(person => UndoneEntry.OfRight(person, old.RightOf(person))));
+        if (old.ForgottenAt is { } erasure && !Roster.Has(erasure.Id)) List.Add([UndoneEntry.Notice("an erasure. An owner must delete and erase again")]);
     }
 
-    /// <summary>Warns of the own writes before a loaded base. A false state may have shown them as live, although the group refused them.</summary>
-    public void OnContestedStateReplaced(FinalState loaded)
+    private void Check(GroupState current)
     {
-        logs.Diary.Archive.Remove(Note.DroppedVerdicts);
-        if (own.All.Any(key => loaded.NumberOf(key.Signing.KeyId) > 0))
-            environment.Warn("this device has replaced contested items by a newer base. Its earlier writes may not count there, and cannot be repeated");
+        if (_logs.Diary.Find(Note.TakenOver) is { IsEmpty: true } || _logs.Diary.Has(Note.UndoneWrite)) CheckWithoutBranch(current);
+        _logs.Diary.Remove(Note.TakenOver);
+        if (_left.Count == 0) return;
+        foreach (var left in _left) Compare(left, current);
+        foreach (var file in Files) _logs.Files.Drop(file);
+        foreach (var (tip, _) in _logs.Diary.All(Note.LeftState)) _logs.Diary.Remove(Note.LeftState, tip);
+        _left.Clear();
     }
 
-    /// <summary>Decrypts the own writes in those blocks of a chapter that count in the line.</summary>
-    public IEnumerable<OpenedWrite> OwnWritesInLine(Chapter chapter)
+    private void Compare(LeftBranch left, GroupState current)
     {
-        var blocks = Enumerable.Range(1, logs.Chapters.CountOf(chapter)).Select(logs.Chapters.Of(chapter).BlockAt);
-        return OpenOwn(blocks.SelectMany(block => block.Entries), chapter.Id);
+        var writes = WritesLeft(left, current);
+        var (before, now) = (left.State.Items, current.Items);
+        bool hasDropped = !Roster.Has(left.FirstChapter);
+        if (hasDropped) _logs.Diary.Archive.Remove(Note.DroppedVerdicts);
+
+        // A base can have an own write that a peer has passed on.
+        bool hasSkipped = left.FirstChapter != _loader.Origin!.Chapter;
+        foreach (var write in writes.Where(write => IsOwn(write) && (!hasSkipped || write.Number > current.Numbers[write.Device])))
+            _review.AddUndone(write, now, isShown: false);
+
+        // Own items come first, because the list is bounded, and the rules often let only their author put them back.
+        var operations = writes.OrderByDescending(IsOwn).SelectMany(write => GroupTransactions.OperationsOf(write.Transaction)).ToList();
+        var raised = operations.Where(each => each.Action == "increment").Select(each => (each.Map, each.Key)).ToHashSet();
+        var keys = operations.Select(each => (each.Map, each.Key)).Concat(hasDropped ? KeysDiffering(before, now) : []).Distinct();
+        var items = keys.Select(item => new UndoneEntry(UndoneKind.Item, item.Map, item.Key, before[item.Map]?[item.Key]) { IsCounted = raised.Contains(item) })
+            .Where(entry => !entry.IsMetBy(entry.ValueIn(now, Roster)))
+            .ToList();
+        bool hasRules = before.Rules.Text != now.Rules.Text && (hasDropped || writes.Exists(write => GroupTransactions.IsAmendment(write.Transaction)));
+        List.Add(hasRules ? [new(UndoneKind.Rules, "", "", before.Rules.Text), .. items] : items);
+        if (items.Count > 0) Listed?.Invoke();
     }
 
-    private void ReportDropped(FinalState current)
+    // A write counts on the new line too if its device has not seen it final, and has sent it again.
+    private List<OpenedWrite> WritesLeft(LeftBranch left, GroupState current)
     {
-        foreach (var (device, note) in logs.Diary.All(Note.DroppedWrite))
-        {
-            if (current.NumberOf(new(device)) >= new FieldReader(note).Long()) continue;
-            environment.Warn("the group has gone back behind the writes that this device keeps. Some older final writes are undone, and cannot be repeated");
-            Reported.AddLostWrites();
-            logs.Diary.Archive.Remove(Note.DroppedVerdicts);
-            logs.Diary.Remove(Note.DroppedWrite, device);
-        }
+        var writes = _seeds.Open(left.BlocksLeft(_logs, current).SelectMany(block => block.Entries)).Where(write => !_review.WasRefused(write.Id)).ToList();
+        var live = _reader.History().Where(each => each.Verdict.IsLive).Select(each => each.Write.Id);
+        return writes.Count == 0 ? [] : [.. writes.ExceptBy(live, write => write.Id)];
     }
 
-    private void OnTakeover() => logs.Diary.Put(Note.TakenOver, default, default);
-
-    private IEnumerable<OpenedWrite> OwnWritesIn(ContentHash chapter) =>
-        OpenOwn(logs.Chapters.CopiesOf(chapter).SelectMany(copy => copy.AllEntries()), chapter);
-
-    private IEnumerable<OpenedWrite> OpenOwn(IEnumerable<GroupEntry> entries, ContentHash chapter)
+    // A stored group may have notes of a takeover without the state that it has left. Its own undone writes then go to the review as they are.
+    private void CheckWithoutBranch(GroupState current)
     {
-        List<byte[]> keys = [.. seeds.AllKeysOf(chapter)];
-        var written = entries.Where(entry => entry.Body is ChapterEntry.Transaction && own.Find(entry.Author) is not null);
-        return written.SelectMany(entry => keys.Select(key => OpenedWrite.TryOpen(logs.Group, entry, key))).OfType<OpenedWrite>();
+        var stored = _logs.Chapters.Stored.Distinct().SelectMany(_logs.Chapters.CopiesOf).SelectMany(copy => copy.AllEntries());
+        foreach (var write in _seeds.Open(stored).Where(write => IsOwn(write) && write.Number > current.Numbers[write.Device]).ToList())
+            _review.AddUndone(write, current.Items, isShown: true);
+        bool hasLost = _logs.Diary.Has(Note.UndoneWrite)
+            || _logs.Diary.All(Note.DroppedWrite).Exists(last => new FieldReader(last.Value).Long() > current.Numbers[new(last.Key)]);
+        if (hasLost) List.Add([UndoneEntry.Notice("older writes of yours, which this device no longer has")]);
+        _logs.Diary.Remove(Note.UndoneWrite);
     }
+
+    private bool IsOwn(OpenedWrite write) => _own.Find(write.Device) is not null;
+
+    private static IEnumerable<(string Map, string Key)> KeysDiffering(GroupItems one, GroupItems other) =>
+        one.Maps.SelectMany(map => one[map.Name]!.KeysDifferingFrom(other[map.Name] ?? ItemMap.Empty).Select(key => (map.Name, key)));
+
+    private static readonly byte[] HasLeftBranch = [1];
 }

@@ -147,7 +147,7 @@ internal static class GroupCalls
 
     private static Literal TroubleToJson(GroupTrouble trouble) => Literal.Map.Of(
         ("kind", NameOf(trouble.Kind)), ("text", trouble.Text), ("people", CallResults.List(trouble.People.Select(person => (Literal)person))),
-        ("writes", CallResults.List(trouble.Writes.Select(write => (Literal)write.ToString()))), ("doubts", CallResults.Texts(trouble.Doubts)));
+        ("doubts", CallResults.Texts(trouble.Doubts)));
 
     private static string NameOf(Enum value)
     {

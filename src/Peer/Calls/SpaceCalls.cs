@@ -188,6 +188,7 @@ internal static class SpaceCalls
     public static Literal ExplanationToJson(Explanation explanation, IReadOnlyList<SpaceMember> members)
     {
         var account = AccountToJson(explanation, members);
+        if (EntryJudge.IsUndone(explanation.Verdict.Reason)) account = account.With("isUndone", true);
         if (!explanation.Operations.Any(one => IsOfGroup(one.Member.Id, one.Member.Name))) return account;
         return account.With("do", CallResults.List(explanation.Operations.Select(one => GroupRuleCalls.OperationToJson(one.Member.Name, one.Payload))));
     }

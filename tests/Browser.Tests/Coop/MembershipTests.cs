@@ -47,6 +47,38 @@ public sealed class MembershipTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_member_puts_back_one_of_the_posts_that_a_move_has_undone_and_dismisses_the_other()
+    {
+        await using var lost = new CoopApp();
+        var (ann, bob) = await StartClubAsync(lost);
+        string words = await ann.WriteDownPhraseAsync();
+        await ann.Page.GoToAsync("about:blank");
+        foreach (string text in (string[])["Plums to give away", "Never mind"])
+        {
+            await bob.SubmitAsync("Post", new { text });
+            await bob.SeesFinalAsync(text);
+        }
+        await bob.Page.GoToAsync("about:blank");
+        lost.Disconnect();
+        await using var app = new CoopApp { Replaces = lost };
+        app.Start();
+        await ann.Page.GoToAsync(app.Address);
+        await ann.UntilAsync("title => dispatchEvent(new Event('focus')) && textOf(document.body).includes(title)", NewServer);
+        await ann.SubmitAsync("Move the group", new { words });
+        await ann.NoLongerSeesAsync(NewServer);
+
+        await bob.Page.GoToAsync(app.Address);
+        await bob.SeesAsync("“Plums to give away” is gone", within: "The group has lost some changes");
+        await bob.SpeaksPlainlyAsync();
+        await bob.ClickAsync("Put back", within: "“Plums to give away” is gone");
+        await bob.NoLongerSeesAsync("“Plums to give away” is gone");
+        await bob.ClickAsync("Dismiss", within: "“Never mind” is gone");
+        await bob.NoLongerSeesAsync("Never mind");
+        await ann.OpenAsync("Forum");
+        await ann.SeesFinalAsync("Plums to give away");
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task An_owner_moves_the_group_to_a_new_server_hands_it_over_and_leaves()
     {
         await using var lost = new CoopApp();

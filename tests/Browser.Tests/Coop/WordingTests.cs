@@ -52,7 +52,7 @@ public sealed class WordingTests(ChromiumFixture chromium) : IClassFixture<Chrom
         await ann.Page.EvaluateFunctionAsync("""
             async kinds => {
               const { space, me } = group, status = await space.status();
-              const troubles = kinds.map(kind => ({ kind, text: `The sealer ${me} is ${kind}`, people: [me, me], writes: [me], doubts: [kind] }));
+              const troubles = kinds.map(kind => ({ kind, text: `The sealer ${me} is ${kind}`, people: [me, me], doubts: [kind] }));
               window.calls = [];
               for (const call of ['reload', 'endDoubts']) space[call] = async seen => calls.push(seen?.doubts ?? call);
               space.status = async () => ({ ...status, unsealed: 2, troubles });
@@ -66,8 +66,6 @@ public sealed class WordingTests(ChromiumFixture chromium) : IClassFixture<Chrom
         await ann.ClickAsync("Load the newest copy");
         await ann.ClickAsync("Share my changes");
         await ann.UntilAsync("() => calls.join() === 'reload,doubts'");
-        await ann.ClickAsync("Understood", within: "had lost some of your changes");
-        await ann.NoLongerSeesAsync("had lost some of your changes");
         await ann.Page.EvaluateExpressionAsync("delete group.space.status; dispatchEvent(new Event('focus'))");
         await ann.SeesAllSavedAsync();
     }

@@ -65,18 +65,9 @@ public sealed class AccidentTests
         bob.Take("c");
         network.Sync(network.Relay, bob);
         network.Sync(network.Relay, ann);
+        network.PutBack();
 
         Assert.All([ann, bob], device => Assert.Equal(["a", "b", "c"], device.FinalSeats.Keys));
-    }
-
-    [Fact]
-    public void A_warning_of_undone_writes_ends_although_the_clock_was_years_ahead()
-    {
-        var network = TestNetwork.Started();
-        WithClockAhead(network.Ann, network.Ann.Replica.Parts.Undone.Reported.AddLostWrites);
-        network.Wait(TimeSpan.FromDays(8));
-
-        Assert.False(network.Ann.Replica.Condition.Undone.HasLost);
     }
 
     private static Wish Admit(TestNode manager, TestNode device)

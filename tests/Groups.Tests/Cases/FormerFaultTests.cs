@@ -173,7 +173,7 @@ public sealed class FormerFaultTests
 
     // Unlike in the old case, both loans can be final for a while, because each takeover is an owner's right.
     [Fact]
-    public void After_two_owners_take_over_at_once_all_agree_and_the_loser_is_warned()
+    public void After_two_owners_take_over_at_once_all_agree_and_the_loser_lists_her_write()
     {
         TestNode[] owners = [Ann, _network.Join("bob1", Right.Own)];
         _network.Disconnect(Relay);
@@ -182,8 +182,7 @@ public sealed class FormerFaultTests
 
         Assert.Equal(owners[0].FinalSeats, owners[1].FinalSeats);
         var loser = owners.Single(owner => owner.FinalSeats["drill"] != owner.Person!.Id.ToString());
-        Assert.Single(loser.Review);
-        Assert.Contains("was final", Assert.Single(loser.Warnings), StringComparison.Ordinal);
+        Assert.Equal($"{loser.Person!.Id}", loser.UndoneSeats["drill"]);
     }
 
     [Fact]

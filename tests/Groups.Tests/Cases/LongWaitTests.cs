@@ -46,6 +46,7 @@ public sealed class LongWaitTests
         _network.Sync(Relay, mia);
         for (int attempt = 0; attempt < 8; attempt++) mia.Do(actions => actions.OpenLink(TestPerson.SecretOf($"try {attempt}").Signing, Terms));
         _network.Sync(Relay, Ann);
+        _network.PutBack();
 
         Assert.Equal(201, mia.FinalSeats.Count);
     }

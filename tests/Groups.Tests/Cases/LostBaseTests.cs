@@ -89,6 +89,7 @@ public sealed class LostBaseTests
         Assert.Equal(["b"], bob.FinalSeats.Keys);
 
         network.Sync(relay, ann);
+        network.PutBack();
         Assert.All([ann, bob], device => Assert.Equal(["a", "b"], device.FinalSeats.Keys));
     }
 

@@ -22,6 +22,7 @@ public sealed class RestoredSealerTests
         cat.Take("new of Cat");
         _network.Sync(Ann, cat);
         _network.Sync(Ann, bob);
+        _network.PutBack();
 
         Assert.All([Ann, bob, cat], device => Assert.Equal(["lost 1", "lost 2", "new of Ann", "new of Cat"], device.FinalSeats.Keys));
     }
@@ -58,6 +59,7 @@ public sealed class RestoredSealerTests
         var erasure = Ann.Do(actions => actions.Forget());
 
         _network.Sync(Ann, bob);
+        _network.PutBack();
 
         TestNetwork.RequireDone(erasure);
         Assert.All([Ann, bob], device => Assert.Equal(["a", "b"], device.FinalSeats.Keys));
@@ -100,6 +102,7 @@ public sealed class RestoredSealerTests
         }
 
         _network.Sync(Ann, bob);
+        _network.PutBack();
 
         Assert.All([Ann, bob], device => Assert.Equal(["a", "b"], device.FinalSeats.Keys));
     }
@@ -123,6 +126,7 @@ public sealed class RestoredSealerTests
         };
         _network.ConnectRaw(Ann, eve.Key).Send(MessageCodec.Write(status));
         _network.Sync(Ann, bob);
+        _network.PutBack();
 
         Assert.Equal(["lost", "new"], bob.FinalSeats.Keys);
     }

@@ -23,6 +23,7 @@ public sealed class StallTests
         Assert.Equal([EntryKind.Takeover, EntryKind.Takeover], Ann.Roster.Line.TakeLast(2).Select(seal => seal.Kind));
         _network.Sync(Relay, Ann);
         _network.Sync(Relay, bob, eve);
+        _network.PutBack();
 
         Assert.All([Ann, bob, eve], device => Assert.Equal(["a", "b"], device.FinalSeats.Keys));
     }
@@ -88,6 +89,7 @@ public sealed class StallTests
         TestNetwork.RequireDone(takesOver ? Ann.TakeOver(Relay) : Ann.Do(actions => actions.FollowDeclinedTakeover()));
         Ann.Take("b");
         _network.Wait(TimeSpan.FromMinutes(1));
+        if (takesOver) _network.PutBack();
 
         Assert.Equal(takesOver ? ["a", "b", "o"] : ["b", "o"], Ann.FinalSeats.Keys);
     }

@@ -47,7 +47,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void A_device_that_has_loaded_a_base_warns_if_a_takeover_undoes_its_dropped_writes()
+    public void A_device_that_has_loaded_a_base_lists_its_dropped_writes_if_a_takeover_undoes_them()
     {
         _network.Disconnect(_olga);
         _bob.Take("b");
@@ -59,11 +59,11 @@ public sealed class AbsenceTests
 
         TakeOverAndSync();
         Assert.Empty(_bob.FinalSeats);
-        Assert.Contains("cannot be repeated", Assert.Single(_bob.Warnings));
+        Assert.NotEmpty(_bob.UndoneSeats);
     }
 
     [Fact]
-    public void A_device_that_loads_a_base_sends_the_writes_again_that_an_earlier_takeover_has_undone()
+    public void A_device_that_loads_a_base_lists_the_writes_that_an_earlier_takeover_has_undone()
     {
         _network.Disconnect(_olga);
         _bob.Take("b");
@@ -75,8 +75,8 @@ public sealed class AbsenceTests
         _olga.Take("o");
         Forget(_olga);
         _network.Sync(Relay, _bob);
+        _network.PutBack();
         Assert.Equal(["b", "o"], _olga.FinalSeats.Keys);
-        Assert.Contains("is sent again", Assert.Single(_bob.Warnings));
     }
 
     [Fact]
@@ -131,25 +131,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void A_call_to_forget_waits_again_for_a_deletion_that_a_takeover_has_undone()
-    {
-        Ann.Take("a");
-        _network.Settle();
-        _network.Disconnect(_olga);
-        Ann.Free("a");
-        _network.Settle();
-        var wish = Ann.Actions.Forget();
-        Ann.Advance();
-        _network.Disconnect(Ann);
-
-        TakeOverAndSync();
-        _network.Sync(Relay, Ann);
-        TestNetwork.RequireDone(wish);
-        Assert.Empty(Ann.Replica.Parts.Reader.Final!.Start.Items["Seats"]!.Items);
-    }
-
-    [Fact]
-    public void A_device_that_drops_again_for_an_unfinished_scrub_warns_if_a_takeover_undoes_those_writes()
+    public void A_device_that_drops_again_for_an_unfinished_scrub_lists_those_writes_if_a_takeover_undoes_them()
     {
         Ann.Take("0");
         Forget(Ann);
@@ -166,7 +148,7 @@ public sealed class AbsenceTests
 
         _network.Connect(_bob, Relay);
         TakeOverAndSync();
-        Assert.Contains("cannot be repeated", Assert.Single(_bob.Warnings));
+        Assert.NotEmpty(_bob.UndoneSeats);
 
         void SetRelayFull(bool isFull)
         {
@@ -199,7 +181,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void A_device_sends_a_write_again_that_a_restored_relay_has_sealed_in_a_chapter_which_all_others_have_dropped()
+    public void A_device_lists_a_write_that_a_restored_relay_has_sealed_in_a_chapter_which_all_others_have_dropped()
     {
         _network.Disconnect(_bob);
         var backup = Relay.Store.Copy();
@@ -215,8 +197,8 @@ public sealed class AbsenceTests
 
         _network.Sync(Relay, Ann);
         _network.Sync(Relay, _bob);
+        _network.PutBack();
         Assert.Equal(["1", "2", "b"], Ann.FinalSeats.Keys);
-        Assert.Contains("is sent again", Assert.Single(_bob.Warnings));
     }
 
     private TestNode Ann => _network.Ann;

@@ -205,7 +205,7 @@ public sealed class DroppingTests
     }
 
     [Fact]
-    public void A_device_warns_if_a_takeover_undoes_writes_that_it_has_dropped()
+    public void A_device_lists_undone_writes_that_it_has_dropped()
     {
         var (bob, olga) = (_network.Join("bob1"), _network.Join("olga1", Right.Own));
         _network.Disconnect(olga);
@@ -216,7 +216,7 @@ public sealed class DroppingTests
         olga.TakeOver(Relay);
         _network.Sync(Relay, olga);
         Assert.Empty(bob.FinalSeats);
-        Assert.Contains("cannot be repeated", Assert.Single(bob.Warnings));
+        Assert.NotEmpty(bob.UndoneSeats);
     }
 
     [Fact]
@@ -277,6 +277,7 @@ public sealed class DroppingTests
         _network.Disconnect(bob);
         UseFor(days: 31);
         _network.Sync(Relay, bob);
+        _network.PutBack();
         Assert.Equal(["b"], olga.FinalSeats.Keys);
     }
 

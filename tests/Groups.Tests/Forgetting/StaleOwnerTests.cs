@@ -23,6 +23,7 @@ public sealed class StaleOwnerTests
 
         TestNetwork.RequireDone(ann.TakeOver(next));
         network.Sync(next);
+        network.PutBack();
         Assert.All([ann, bob, olga], device => Assert.Equal(["b", "o"], device.FinalSeats.Keys));
         Assert.Empty(TroublesOf(network, ann));
     }
@@ -39,8 +40,9 @@ public sealed class StaleOwnerTests
 
         TestNetwork.RequireDone(ann.TakeOver(network.Relay));
         network.Sync(network.Relay);
+        network.PutBack();
 
-        TestNetwork.RequireDone(erasure);
+        Assert.Equal(ForgetRequest.WentBack, erasure.Error);
         Assert.All([ann, bob, olga], device => Assert.Equal(["b", "o"], device.FinalSeats.Keys));
     }
 
@@ -48,9 +50,11 @@ public sealed class StaleOwnerTests
     public void A_refusal_on_an_undone_line_becomes_an_unknown_outcome_if_the_next_base_has_passed_the_write()
     {
         var (network, ann, bob, olga) = WithStaleOlga(forgets: true);
+        network.Disconnect(ann);
         var write = bob.Take("c");
-        network.Settle();
+        Assert.True(network.DeliverOne());
         network.Disconnect(bob);
+        network.Sync(network.Relay, ann);
         olga.Take("c");
         olga.TakeOver(network.Relay);
         network.Sync(network.Relay, olga);
@@ -127,6 +131,7 @@ public sealed class StaleOwnerTests
         network.Remove(ann);
 
         network.Sync(network.Relay, olga);
+        network.PutBack();
         Assert.All([bob, olga], device => Assert.Equal(["1", "2", "b"], device.FinalSeats.Keys));
     }
 
@@ -146,6 +151,7 @@ public sealed class StaleOwnerTests
         if (forkedLogs > 0) ann.Take("a");
         if (forkedLogs > 1) ann.Do(actions => actions.EndChapter());
         network.Sync(ann, bob);
+        network.PutBack();
         Assert.All([ann, bob], device => Assert.Equal(forkedLogs > 0 ? ["a", "b"] : ["b"], device.FinalSeats.Keys));
     }
 

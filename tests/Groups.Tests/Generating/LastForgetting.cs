@@ -8,6 +8,9 @@ internal sealed class LastForgetting(World world, Action sync)
     public void Check(List<TestNode> members)
     {
         Law.Require(new Remains(world, Keeper).Notes().IsSupersetOf(LiveNotes), "forgetting", "the search does not find the present items");
+
+        // The review keeps undone items until its user dismisses them.
+        foreach (var device in members) device.Undone.Keys.ToList().ForEach(device.Replica.Dismiss);
         var away = members.FindAll(device => device != Keeper && world.Dice.Chance(30));
         away.ForEach(device => world.Network.Disconnect(device));
         var writers = members.Except(away).Where(device => device.Replica.WhyNotWritable is null);

@@ -86,7 +86,7 @@ internal sealed class Outcome(World world, Action sync)
 
     private void CheckUndone(TestNode device, ContentHash id, SettledReason? reason)
     {
-        bool isReported = device.Warnings.Exists(warning => warning.Contains($"{id} was final", StringComparison.Ordinal)) || world[device].HasReportedLossOf(id);
+        bool isReported = world[device].HasReportedLossOf(id);
         Law.Require(isReported || (reason is not null && world[device].HasGaps) || reason == Outbox.Removed, "once", $"{device.Name} hides an undone write");
         world.Count("final writes that were undone for good");
     }

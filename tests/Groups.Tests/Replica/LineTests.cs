@@ -19,6 +19,7 @@ public sealed class LineTests
         Assert.DoesNotContain("x", eve.FinalSeats.Keys);
 
         _network.Sync(Relay, Ann);
+        _network.PutBack();
         Assert.Equal(["bob1", "eve1", "x"], eve.FinalSeats.Keys);
     }
 
@@ -53,6 +54,7 @@ public sealed class LineTests
         Repair(ForkOf(Ann, bob), Ann, bob);
         Assert.NotEqual(Ann.Roster.Head.Id, bob.Roster.Head.Id);
         _network.Sync(Relay, Ann, bob);
+        _network.PutBack();
         Assert.All([Ann, bob], node => Assert.Equal(["ann1", "bob1"], node.FinalSeats.Keys));
     }
 

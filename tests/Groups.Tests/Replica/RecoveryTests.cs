@@ -27,6 +27,7 @@ public sealed class RecoveryTests
         Assert.Equal(repairs ? 2 : 1, Ann.Roster.Reigns.Count);
         Assert.Equal(!repairs, TroublesOf(Ann).Any(trouble => trouble.Text.Contains("away for thirty days", StringComparison.Ordinal)));
         if (!repairs) TestNetwork.RequireDone(Ann.TakeOver(Relay));
+        _network.PutBack();
         Assert.Equal(["a", "b"], Ann.FinalSeats.Keys);
     }
 
@@ -52,6 +53,7 @@ public sealed class RecoveryTests
         _network.Sync(Relay, mia);
 
         _network.Sync(Relay, Ann);
+        _network.PutBack();
         Assert.Equal(["a", "m"], mia.FinalSeats.Keys);
     }
 
@@ -76,30 +78,6 @@ public sealed class RecoveryTests
         _network.Sync(Relay, Ann);
         Assert.Equal(["a", "d"], cat.FinalSeats.Keys);
         Assert.All([newcomer, cat], member => Assert.Empty(TroublesOf(member)));
-    }
-
-    [Fact]
-    public void An_undone_write_is_reported_for_a_week_although_its_device_restarts_before_and_after_it_has_read_the_new_line()
-    {
-        var bob = _network.Join("bob1");
-        bob.Take("kept");
-        _network.Settle();
-        _network.Disconnect(Ann);
-        var write = bob.Take("b");
-        _network.Settle();
-        _network.Disconnect(bob);
-        var next = _network.AddRelay("next relay");
-        Ann.TakeOver(next);
-        _network.Sync(next, Ann);
-
-        _network.Connect(bob, next);
-        while (bob.Replica.Parts.Outbox.Count == 0) Assert.True(_network.DeliverOne());
-        bob.Restart();
-        _network.Sync(next, bob);
-        bob.Restart();
-        Assert.Equal([write], Assert.Single(TroublesOf(bob)).Writes);
-        _network.Wait(TimeSpan.FromDays(7));
-        Assert.Empty(TroublesOf(bob));
     }
 
     [Fact]

@@ -39,7 +39,7 @@ public sealed class ReviewTests
     }
 
     [Fact]
-    public void An_undone_write_has_an_unknown_outcome_if_the_next_base_has_a_higher_number_from_before_a_restore()
+    public void An_undone_write_is_listed_if_the_next_base_has_a_higher_number_from_before_a_restore()
     {
         var (ann, ola, bob) = (_network.Ann, _network.Join("ola1", Right.Own), _network.Join("bob1"));
         var backup = bob.Store.Copy();
@@ -60,25 +60,7 @@ public sealed class ReviewTests
         _network.Sync(_network.Relay, bob);
 
         Assert.Equal(["a"], bob.FinalSeats.Keys);
-        Assert.Equal(Outbox.OutcomeUnknown, bob.Review.GetValueOrDefault(write));
-    }
-
-    [Fact]
-    public void A_member_is_warned_of_an_undone_write_that_she_may_not_send_again()
-    {
-        var (ann, bob) = (_network.Ann, _network.Join("bob1"));
-        _network.Disconnect(ann);
-        var write = bob.Take("a");
-        _network.Settle();
-        _network.Disconnect(bob);
-        ann.TakeOver(_network.Relay);
-        _network.Sync(_network.Relay, ann);
-        ann.Remove(bob, Right.Read);
-
-        _network.Sync(_network.Relay, bob);
-
-        Assert.Equal(EntryJudge.MayNotWrite, bob.Review[write]);
-        Assert.Contains($"{write} was final", Assert.Single(bob.Warnings), StringComparison.Ordinal);
+        Assert.Contains("b", bob.UndoneSeats.Keys);
     }
 
     [Fact]

@@ -39,10 +39,10 @@ public sealed class TakeoverTests
 
         network.Connect(bob, network.Relay);
         network.Wait(TimeSpan.FromMinutes(1));
+        network.PutBack();
 
         Assert.Equal(2, ann.Roster.Reigns.Count);
         Assert.All([ann, bob], node => Assert.Equal(["a", "b"], node.FinalSeats.Keys));
-        Assert.Contains("was final", Assert.Single(bob.Warnings), StringComparison.Ordinal);
         Assert.Empty(bob.Review);
     }
 
@@ -63,6 +63,7 @@ public sealed class TakeoverTests
         network.Settle();
         network.Connect(mia, next);
         network.Wait(TimeSpan.FromMinutes(1));
+        network.PutBack();
 
         Assert.Equal(Right.None, ann.Roster.RightOf(eve.Person!.Id));
         Assert.All([ann, mia], node => Assert.Equal(["m"], node.FinalSeats.Keys));
@@ -85,7 +86,7 @@ public sealed class TakeoverTests
     }
 
     [Fact]
-    public void A_final_write_that_a_takeover_has_undone_is_sent_again_after_a_restart_in_between()
+    public void A_final_write_that_a_takeover_has_undone_is_listed_after_a_restart_in_between()
     {
         var network = TestNetwork.Started();
         var (ann, bob) = (network.Ann, network.Join("bob1"));
@@ -104,6 +105,7 @@ public sealed class TakeoverTests
         bob.Restart();
         network.Connect(bob, network.Relay);
         network.Wait(TimeSpan.FromMinutes(1));
+        network.PutBack();
 
         Assert.Equal(["a", "b"], ann.FinalSeats.Keys);
     }

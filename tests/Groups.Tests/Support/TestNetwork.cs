@@ -95,6 +95,13 @@ internal sealed class TestNetwork : IRandomSource
         Wait(TimeSpan.FromMinutes(1));
     }
 
+    /// <summary>Lets each member put the undone seats back that were hers.</summary>
+    public void PutBack()
+    {
+        foreach (var device in _nodes.FindAll(node => node.Person is not null)) device.PutBack(write => $"{write["ops"]}".Contains($"{device.Person!.Id}"));
+        Wait(TimeSpan.FromMinutes(1));
+    }
+
     /// <summary>Ends a node's connections to another, or all of them. Messages on their way are lost.</summary>
     public void Disconnect(TestNode node, TestNode? from = null)
     {

@@ -61,6 +61,14 @@ internal sealed class TestNode : IWriteObserver
 
     public Dictionary<ContentHash, SettledReason> Review { get; } = [];
 
+    /// <summary>The review's writes that would put something undone back.</summary>
+    public OrderedDictionary<ContentHash, (Literal.Map Transaction, string Reason)> Undone { get; } = [];
+
+    /// <summary>The holder of each seat that is listed as undone, or null for a seat that was freed.</summary>
+    public Dictionary<string, string?> UndoneSeats =>
+        Replica.Parts.Undone.List.Entries.Where(entry => entry.Map == "Seats").DistinctBy(entry => entry.Key)
+            .ToDictionary(entry => entry.Key, entry => (entry.Value as Literal.Map)?.Text("by"));
+
     /// <summary>The final verdicts since the last start.</summary>
     public Dictionary<ContentHash, SettledVerdict> Verdicts { get; } = [];
 
@@ -83,6 +91,7 @@ internal sealed class TestNode : IWriteObserver
         (Store, Final) = (store ?? Store, null);
         Pending.Clear();
         Review.Clear();
+        Undone.Clear();
         Verdicts.Clear();
         Environment.Waits.OnStarted();
         Replica = GroupReplica.TryOpen(_network.Create, Store, this, Environment, snapshot, out var why) ?? throw new InvalidOperationException(why.Detail);
@@ -129,6 +138,19 @@ internal sealed class TestNode : IWriteObserver
         return id;
     }
 
+    /// <summary>Retries the review's undone entries that have a write, and lets all connected nodes finish their work.</summary>
+    public void PutBack(Predicate<Literal.Map>? isWanted = null)
+    {
+        foreach (var (id, (transaction, _)) in Undone.Where(entry => entry.Value.Transaction["ops"] is not Literal.Array { Items: [] }).ToList())
+        {
+            if (isWanted?.Invoke(transaction) == false) continue;
+            Replica.Add(transaction);
+            Replica.Dismiss(id);
+        }
+        Advance();
+        _network.Settle();
+    }
+
     /// <summary>Calls an action, and lets all connected nodes finish their work.</summary>
     public Wish Do(Func<MemberActions, Wish> action)
     {
@@ -170,10 +192,15 @@ internal sealed class TestNode : IWriteObserver
     void IWriteObserver.AddToReview(GroupWrite write, SettledReason reason)
     {
         Pending.Remove(write.Id);
-        Review[write.Id] = reason;
+        if (EntryJudge.IsUndone(reason)) Undone[write.Id] = (write.Transaction, ((SettledReason.RuleFails)reason).Reason);
+        else Review[write.Id] = reason;
     }
 
-    void IWriteObserver.RemoveFromReview(ContentHash id) => Review.Remove(id);
+    void IWriteObserver.RemoveFromReview(ContentHash id)
+    {
+        Review.Remove(id);
+        Undone.Remove(id);
+    }
 
     private static Dictionary<string, string> SeatsIn(GroupItems? items) =>
         items?["Seats"]?.Items.ToDictionary(item => item.Key, item => item.Value.Text("by")!) ?? [];

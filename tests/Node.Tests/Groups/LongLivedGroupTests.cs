@@ -67,6 +67,32 @@ public sealed class LongLivedGroupTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task The_review_lists_an_item_that_a_takeover_has_undone_and_a_retry_puts_it_back()
+    {
+        using DataFolder server = new(), newServer = new(), ann = new(), bob = new();
+        await using (var lost = server.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--json"))
+        {
+            await ann.FoundAsync("--sealer", Club.AddressIn(await lost.LineWithAsync("listening")));
+            await bob.JoinAsync(await ann.InviteAsync());
+            await ann.JsonAsync("sync");
+            await bob.BookAsync("a2", "Bob");
+            await bob.JsonAsync("sync");
+        }
+        await using var relay = newServer.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--json");
+        string address = Club.AddressIn(await relay.LineWithAsync("listening"));
+        await ann.JsonAsync("group", "take-over", "club", "--sealer", address);
+
+        Assert.Contains("lists the undone items", await bob.SaysAsync(ExitCode.Failed, "sync", "--peer", address), StringComparison.Ordinal);
+        Assert.DoesNotContain("Bob", await bob.SaysAsync(0, "show", "club"), StringComparison.Ordinal);
+        var entry = Assert.Single(await bob.JsonAsync("review", "club"));
+        Assert.True(entry.GetProperty("undone").GetBoolean());
+        await bob.JsonAsync("resolve", "club", entry.Text("entry"), "retry");
+        await bob.JsonAsync("sync", "--peer", address);
+        await ann.JsonAsync("sync");
+        Assert.Contains("Bob", await ann.SaysAsync(0, "show", "club"), StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_takeover_asks_for_the_phrase_once_the_device_has_deleted_it()
     {
         using DataFolder server = new(), ann = new();

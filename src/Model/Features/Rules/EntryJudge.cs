@@ -82,4 +82,11 @@ internal static class EntryJudge
 
     /// <summary>Returns the reason for breaking a rule that every group has.</summary>
     public static SettledReason.RuleFails Refusal(string reason) => new("", "", reason);
+
+    /// <summary>Returns true for the reason of something that was final, and that the group has undone.</summary>
+    public static bool IsUndone(SettledReason? reason) =>
+        reason is SettledReason.RuleFails { Map: "", Reason: var text } && text.StartsWith(WentBack, StringComparison.Ordinal);
+
+    /// <summary>The beginning of such a reason. The cause is a restore or a takeover, and a member need not have heard of either.</summary>
+    public const string WentBack = "The group has gone back to an earlier state, which has undone";
 }

@@ -38,8 +38,7 @@ internal static class GroupStatusCommand
         ["troubles"] = JsonLine.Array(status.Troubles, trouble => new JsonObject
         {
             ["kind"] = JsonNamingPolicy.CamelCase.ConvertName(trouble.Kind.ToString()), ["says"] = trouble.Text,
-            ["people"] = JsonLine.Array(trouble.People, person => person), ["writes"] = JsonLine.Array(trouble.Writes, write => write.ToString()),
-            ["doubts"] = JsonLine.Array(trouble.Doubts, doubt => doubt),
+            ["people"] = JsonLine.Array(trouble.People, person => person), ["doubts"] = JsonLine.Array(trouble.Doubts, doubt => doubt),
         }),
     };
 

@@ -34,6 +34,7 @@ internal static class ExplainCommand
     public static JsonObject JsonOf(Explanation explanation, ExplanationText text, SealContradiction? contradiction)
     {
         var json = text.Json(explanation);
+        if (EntryJudge.IsUndone(explanation.Verdict.Reason)) json["undone"] = true;
         json["contradiction"] = contradiction?.Json;
         return json;
     }

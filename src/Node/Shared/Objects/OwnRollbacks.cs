@@ -65,12 +65,16 @@ internal sealed record OwnRollbacks(IReadOnlyList<Explanation> Writes, Explanati
     public IEnumerable<string> Describe(string target)
     {
         foreach (var request in Requests) yield return request.Text;
-        foreach (var write in Writes.Take(DescribedMax))
+        foreach (var write in Writes.Where(write => !IsUndone(write)).Take(DescribedMax))
             yield return $"your write {write.Entry} ({string.Join("; ", ExplanationText.Operations(write))}) was rolled back: {Text.Reason(write)}";
         if (Writes.Count > 0) yield return Summarize(target);
     }
 
-    public string Summarize(string target) => $"{GroupText.WritesAre(Writes.Count)} rolled back: see 'hhs review {target}'";
+    public string Summarize(string target) => Writes.Any(IsUndone)
+        ? $"the group has gone back to an earlier state: 'hhs review {target}' lists the undone items, and 'hhs resolve' puts one back"
+        : $"{GroupText.WritesAre(Writes.Count)} rolled back: see 'hhs review {target}'";
+
+    private static bool IsUndone(Explanation write) => EntryJudge.IsUndone(write.Verdict.Reason);
 
     private static HashSet<string> ReadReported(IJournal journal, ContentHash id) =>
         journal.TryGetSetting(StoreKeys.ReportedRollbacks + id, out var stored) ? [.. Encoding.ASCII.GetString(stored.Span).Split(' ')] : [];

@@ -2,7 +2,6 @@
 import { button, folded, notice } from './controls.js';
 import { h } from './dom.js';
 import { move, mustMove } from './moving.js';
-import { readNote, writeNote } from './notes.js';
 import { hasLeft } from './owners.js';
 import { phraseForm } from './phrase.js';
 import { reloadNewest } from './release.js';
@@ -36,7 +35,6 @@ const notices = {
   sealerLeft: (group, { people }) => notice('The group depends on a removed device',
     h('p', {}, `A device of ${namesOf(group, people)} still saves all changes, and could stop the group. Let the server do that.`),
     phraseForm(group, 'Move the group', words => move(group, words))),
-  undone,
   unknownFormat: () => notice('This app needs an update',
     h('p', {}, 'Other members use a newer version. Reload the page. If this stays, tell the person who runs the site.'),
     button('Reload', reloadNewest, 'button')),
@@ -113,22 +111,10 @@ function full(group, { text }) {
   return notice('The server is full', h('p', {}, `It has no room for more. Your changes wait on this device, and are not lost. ${TellOperator}`));
 }
 
-/**
- * The library reports this for a week, so the member can put it away until more writes are undone.
- * @param {Group} group
- * @param {GroupTrouble} trouble
- */
-function undone(group, { writes }) {
-  const [name, state] = writes.length > 0 ? ['repeated', writes.at(-1)] : ['lost', group.status.sealer];
-  if (readNote(group, name) === state) return null;
-  const outlook = writes.length > 0 ? 'The app sends them again, and tells you if one is refused.' : 'It cannot send the older ones again. Tell an owner.';
-  return notice('The server had lost some of your changes', h('p', {}, outlook), button('Understood', () => writeNote(group, name, state)));
-}
-
 /** @param {Group} group */
 function repair(group) {
   return group.isOwner && folded('If this lasts',
-    h('p', {}, 'Let the server go on from this device. Use the one that is most up to date: members must send again what it lacks.'),
+    h('p', {}, 'Let the server go on from this device. Use the one that is most up to date: members must put back what it lacks.'),
     phraseForm(group, 'Go on from this device', words => move(group, words)));
 }
 

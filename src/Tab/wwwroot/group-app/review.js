@@ -1,4 +1,4 @@
-// The member's own transactions that were rolled back.
+// The member's own transactions that were rolled back, and all that the group has undone.
 import { button } from './controls.js';
 import { h } from './dom.js';
 import { dropSettledDrafts, loadSentDraft } from './draft-storage.js';
@@ -6,6 +6,7 @@ import { reopenDraft, replacedEntries } from './drafts.js';
 import { isFailedCondition } from './edits.js';
 import { reasonText } from './sentences.js';
 import { summaryOf } from './summary.js';
+import { undoneNotice } from './undone.js';
 
 /** @import { Account } from '../hhs.js' */
 /** @import { Group, Operation } from './group.js' */
@@ -19,11 +20,13 @@ const UnknownOutcome = /outcome is unknown|cannot tell/;
  * @param {App} app
  */
 export async function review(group, app) {
-  const own = (await group.space.review()).filter(work => work.author === group.me);
+  const all = await group.space.review();
+  const own = all.filter(work => work.author === group.me && !work.isUndone);
   const replaced = own.filter(work => replacedEntries.delete(work.entry));
   for (const { entry } of replaced) await group.space.dismiss(entry);
   await dropSettledDrafts(group);
-  return Promise.all(own.filter(work => !replaced.includes(work)).map(work => card(group, app, work)));
+  const cards = own.filter(work => !replaced.includes(work)).map(work => card(group, app, work));
+  return Promise.all([undoneNotice(group, all.filter(work => work.isUndone)), ...cards]);
 }
 
 /**

@@ -31,10 +31,10 @@ const isKey = value => typeof value === 'string' && Key.test(value);
 const isText = value => typeof value === 'string' && value !== '' && !Key.test(value);
 
 /** @param {string} identifier */
-const wordsOf = identifier => identifier.replace(/(?<lower>[a-z])(?<upper>[A-Z])/g, '$<lower> $<upper>').replaceAll('_', ' ');
+export const wordsOf = identifier => identifier.replace(/(?<lower>[a-z])(?<upper>[A-Z])/g, '$<lower> $<upper>').replaceAll('_', ' ');
 
 /** @param {Item} [item] */
-function nameOf(item) {
+export function nameOf(item) {
   const [line = ''] = NamingProperties.map(name => item?.[name]).find(isText)?.split('\n') ?? [];
   const letters = [...line];
   return letters.length > NameLengthMax ? `${letters.slice(0, NameLengthMax).join('')}…` : line;
@@ -63,7 +63,7 @@ async function firstName(group, keys, ownMap) {
  * @param {Group} group
  * @param {object} item
  */
-function textsOf(group, item) {
+export function textsOf(group, item) {
   return Object.entries(item).flatMap(([property, value]) => {
     const parts = [value].flat();
     const people = parts.filter(part => part !== group.me && group.people.has(part)).map(person => group.nameOf(person));

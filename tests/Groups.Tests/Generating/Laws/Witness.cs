@@ -10,13 +10,14 @@ internal sealed class Witness
     private readonly TestNode _node;
     private readonly StateAudit _state;
     private readonly DropAudit _drops;
+    private readonly ListAudit _listed;
     private Line? _switchingTo;
     private (long Request, long Entry) _seen;
 
     public Witness(World world, TestNode node)
     {
         (_world, _node, Head) = (world, node, world.Archive.Lines[0]);
-        (_state, _drops) = (new(world, node), new(world, node));
+        (_state, _drops, _listed) = (new(world, node), new(world, node), new(world, node));
         foreach (string log in node.Store.Logs.OrderBy(log => log != "roster"))
         {
             for (int position = 0; position < node.Store.CountOf(log); position++) OnAppend(log, node.Store.Read(log, position).ToArray());
@@ -43,9 +44,9 @@ internal sealed class Witness
 
     public bool WasRestored { get; private set; }
 
-    /// <summary>Returns true if the device may have dropped a write, and has warned that such writes are undone.</summary>
-    public bool HasReportedLossOf(ContentHash write) =>
-        _state.WasBeforeOrigin(write) && _node.Warnings.Exists(warning => warning.Contains("cannot be repeated", StringComparison.Ordinal));
+    /// <summary>Returns true if the device has listed all that it must of an undone write, or has warned of a contested state.</summary>
+    public bool HasReportedLossOf(ContentHash write) => _listed.IsAccountedFor(write)
+        || (_state.WasBeforeOrigin(write) && _node.Warnings.Exists(warning => warning.Contains("cannot be repeated", StringComparison.Ordinal)));
 
     public void Restore(MemoryGroupStore backup, byte[]? snapshot, Outsiders outsiders)
     {
@@ -156,6 +157,7 @@ internal sealed class Witness
         _seen = (Logs.Requests.List.LastNumber, Logs.Entries.List.LastNumber);
         _state.Check(Head);
         _drops.Check(Head);
+        _listed.Check();
     }
 
     // An entry that nobody has had before is this node's own.

@@ -30,6 +30,7 @@ public sealed class GroupRestoreTests : TroubledClubs
         await PostAsync(ofBob, "in the pause");
 
         var ofAnn = await OpenAsync(Start("ann", relay).Groups);
+        await PutBackAsync(ofMia);
         foreach (var club in new[] { ofAnn, ofBob, ofMia }) await ShowsFinalAsync(club, "first", "without Eve", "on the other branch", "in the pause");
         Assert.DoesNotContain(await ofAnn.MembersAsync(Cancel), member => member.Person == guests[2]);
         var ofEve = await OpenAsync(Start("eve", relay).Groups);
@@ -64,9 +65,10 @@ public sealed class GroupRestoreTests : TroubledClubs
         else await PostAsync(ofCat, "of Cat");
 
         var ofAnn = await OpenAsync(Start("ann", relay).Groups);
+        if (hasForked) await PutBackAsync(ofCat);
         string[] texts = ["first", "second", "third", "waiting", "of Cat"];
         foreach (var club in new[] { ofAnn, ofBob, ofCat }) await ShowsFinalAsync(club, texts);
-        await WhenAsync(ofBob, status => status.Troubles.All(trouble => trouble.Kind == GroupTroubleKind.Undone));
+        await WhenAsync(ofBob, status => status.Troubles.Count == 0);
         await ShowsFinalAsync(await AdmitAsync(ofAnn, Start("dan").Groups), texts);
     }
 
@@ -88,7 +90,14 @@ public sealed class GroupRestoreTests : TroubledClubs
         Assert.Contains("away for thirty days", (await TroubleAsync(ofAnn, GroupTroubleKind.Paused)).Text, StringComparison.Ordinal);
 
         await GroupTakeover.TakeOverAsync(await ann.OpenAsync(ofAnn.Id, Cancel), $"{relay.KeyId}", words: null, Cancel);
+        await PutBackAsync(ofBob);
         await ShowsFinalAsync(ofBob, "first", "of Ann", "of Bob");
+    }
+
+    private static async Task PutBackAsync(IGroup<Club> group)
+    {
+        var entries = group.WatchReviewAsync(Cancel).SelectMany(review => review);
+        await (await entries.FirstAsync(entry => entry.ItemsOf(club => club.Posts).Count > 0)).RetryAsync(Cancel);
     }
 
     // Stops the relay, replaces one folder by a copy of another, and starts the relay again.

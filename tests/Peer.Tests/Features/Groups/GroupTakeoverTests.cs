@@ -1,4 +1,5 @@
 using Hhs.Actors.Node;
+using Hhs.Actors.Spaces;
 using Hhs.Groups;
 using Hhs.Replicas;
 
@@ -8,17 +9,16 @@ namespace Hhs.Peer.Tests.Groups;
 public sealed class GroupTakeoverTests : TroubledClubs
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_move_loses_no_write_counts_none_twice_and_reports_the_undone_ones_to_their_author()
+    public async Task After_a_move_the_review_has_the_undone_items_and_a_retry_puts_one_back_if_the_rules_allow_it()
     {
         var (lost, next) = (await RelayAsync(), await RelayAsync());
         await FoundAsync(lost, "bob");
         await VisitAsync("bob", lost, club => FinalAsync(PostAsync(club, "seen")));
         await VisitAsync("ann", lost, club => ShowsFinalAsync(club, "first", "seen"));
-        var (post, loan) = await VisitAsync("bob", lost, async (_, club) =>
+        await VisitAsync("bob", lost, async club =>
         {
-            var (post, loan) = (await PostAsync(club, "unseen"), await BorrowAsync(club, "drill"));
-            Assert.True(await loan.WhenFinalAsync(Cancel));
-            return (post.Entry, loan.Entry);
+            await PostAsync(club, "unseen");
+            await FinalAsync(BorrowAsync(club, "drill"));
         });
         await lost.DisposeAsync();
 
@@ -30,17 +30,24 @@ public sealed class GroupTakeoverTests : TroubledClubs
             await TakeOverAsync(first, club, next);
             await WhenAsync(club, status => status is { Unsealed: 0, Troubles: [] });
         }
-        await VisitAsync("bob", next, async club => await WhenAsync(club, status => status.Sealer == $"{next.KeyId}" && status.Troubles.Count > 0));
+        await VisitAsync("bob", next, club => club.WatchReviewAsync(Cancel).FirstAsync(review => review.Count == 2).AsTask());
 
         // Ann's device remembers the new relay, and Bob's app learns of the undone writes at a later start.
         var (ann, bob) = (Start("ann"), Start("bob", next));
         var (ofAnn, ofBob) = (await OpenAsync(ann.Groups), await OpenAsync(bob.Groups));
+        var review = await ofBob.ReviewAsync(cancel: Cancel);
+        Assert.Equal([true, true], review.Select(entry => entry.IsUndone));
+        var (post, loan) = (review.Single(entry => entry.ItemsOf(club => club.Posts).Count > 0), review.Single(entry => entry.ItemsOf(club => club.Loans).Count > 0));
+        Assert.Equal("unseen", Assert.Single(post.ItemsOf(club => club.Posts)).Value.Text);
+        await FinalAsync(post.RetryAsync(Cancel));
         await ShowsFinalAsync(ofAnn, "first", "seen", "unseen");
-        await WhenAsync(ofBob, status => status.Unsealed == 0);
-        Assert.Equal([post, loan], (await TroubleAsync(ofBob, GroupTroubleKind.Undone)).Writes);
-        Assert.Equal(loan, Assert.Single(await ofBob.ReviewAsync(cancel: Cancel)).Entry);
+
+        // Ann has the drill now, and the rules let nobody take it from her.
+        await Assert.ThrowsAsync<TransactionRefusedException>(() => loan.RetryAsync(Cancel));
+        await Assert.Single(await ofBob.ReviewAsync(cancel: Cancel)).DismissAsync(Cancel);
+        Assert.Empty(await ofBob.ReviewAsync(cancel: Cancel));
         var log = await new GroupHandle(await ann.FollowAsync(ofAnn.Id, Cancel)).LogAsync(cancel: Cancel);
-        Assert.Equal([true, true, true, true, false], log.Writes.Select(write => write.IsLive));
+        Assert.Equal([true, true, true, true], log.Writes.Select(write => write.IsLive));
     }
 
     [Fact(Timeout = Hang.Test)]

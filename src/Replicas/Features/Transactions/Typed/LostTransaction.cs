@@ -33,6 +33,13 @@ public sealed class LostTransaction<T> where T : class
     /// </summary>
     public bool IsOwn { get; private init; }
 
+    /// <summary>True if the entry stands for something that was final in a group, and that a restore or a takeover has undone.</summary>
+    /// <remarks>
+    /// It has one item, whoever wrote it, or the rules. A retry puts that back in place of the present version, so ask the user first.
+    /// When the item changes, another entry replaces this one. An undone right or erasure has only a <see cref="Reason"/>.
+    /// </remarks>
+    public bool IsUndone => EntryJudge.IsUndone(Account.Verdict.Reason);
+
     /// <summary>The full explanation: author, conditions, operations, winning transactions, and whether the rollback is final.</summary>
     public Explanation Account { get; private init; }
 
