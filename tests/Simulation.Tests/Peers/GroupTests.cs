@@ -18,8 +18,9 @@ public class GroupTests
     public void Many_seeds_keep_the_laws_and_reach_the_rare_situations()
     {
         var counters = RunSeeds(Plan.FirstWithGroup + 8, Edition.Of(400, small: 100));
-        string[] situations = ["final writes that a takeover has undone", "revoked devices", "second devices", "starts with a snapshot"];
+        string[] situations = ["undone writes that a user puts back", "revoked devices", "second devices", "starts with a snapshot"];
         situations = [.. situations, "crashes between a commit and its deletions", "drops without a call", "moves to another relay", "states given up for a base"];
+        situations = [.. situations, "restores that the sealer notices", "clubs that meet only through the relay"];
         Assert.All(situations, situation => Assert.NotEqual(0, counters[situation]));
     }
 

@@ -34,6 +34,7 @@ internal sealed class HonestPeer : IListener
         Disk = new(new Random(seed));
         PieceDisk = world.HasAlbum && seed % 7 < 4 ? new(new Random(~seed)) : Disk;
         Time = new(world.World);
+        Waits = new(Time.GetUtcNow, () => world.World.Now + Time.Skipped);
         Subscribers = new(name);
     }
 
@@ -47,6 +48,9 @@ internal sealed class HonestPeer : IListener
     public VirtualDisk[] Disks => PieceDisk == Disk ? [Disk] : [Disk, PieceDisk];
 
     public VirtualTime Time { get; }
+
+    /// <summary>The waits of its groups' sealers, which outlast its restarts. A wrong clock does not end them.</summary>
+    public SealerWaits Waits { get; }
 
     public LoopPeer Tab { get; private set; } = null!;
 
@@ -92,13 +96,10 @@ internal sealed class HonestPeer : IListener
     {
         var random = new SeededRandom(_seed + ++_life);
         if (_life > 1) _written.UnionWith(Tab.Replicas.OwnEntries);
-
-        // The operator ends each wait after a restore at once.
-        var waits = new SealerWaits(Time.GetUtcNow);
-        waits.Resume();
+        Waits.OnStarted();
         var environment = new PeerEnvironment(Time, random, IsStepped: true)
         {
-            Waits = waits,
+            Waits = Waits,
             Sync = _seed % 3 == 0 ? Bounds with { PendingPayloadBytesMax = 64 << 10 } : Bounds,
             UnloadAfter = UnloadsObjects ? TimeSpan.FromMilliseconds(100) : null,
             Snapshots = _world.HasSnapshotsOnDisk ? new(IdleEntriesMin: 4 + (_seed & 15), ClosingEntriesMin: 2) : null,

@@ -46,8 +46,10 @@ internal sealed class Club
     /// <summary>The changes of members whose callers still wait.</summary>
     public List<MemberCall> Calls { get; } = [];
 
-    /// <summary>Only such a sealer can contradict itself.</summary>
     public bool WasSealerRestored => _sealers.Exists(sealer => sealer.Restores > 0);
+
+    /// <summary>True if a restored sealer has not waited, or its wait may have run out. Only such a sealer can contradict itself to a member.</summary>
+    public bool MayFork => _sealers.Exists(sealer => sealer.HasUnnoticedRestore || (sealer.Restores > 0 && sealer.Peer.Time.Skipped > TimeSpan.Zero));
 
     /// <summary>True if an owner may have taken over, which can undo final writes.</summary>
     public bool MayGoBack => WasSealerRestored || _sealers.Count > 1;
@@ -57,6 +59,9 @@ internal sealed class Club
 
     /// <summary>The chapter of each sealed transaction, by the end of its signature in hex.</summary>
     public SortedDictionary<string, ContentHash> Transactions { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>True once users have put receipts back. Those leave the tally as it is.</summary>
+    public bool HasPutBack { get; set; }
 
     public event Action<ClubPeer>? Added;
 

@@ -51,6 +51,9 @@ internal sealed class ClubPeer
     /// <summary>How often a backup has replaced its disk.</summary>
     public int Restores { get; set; }
 
+    /// <summary>True if it has started from a backup without knowing that.</summary>
+    public bool HasUnnoticedRestore { get; set; }
+
     /// <summary>It dies after so many further steps that change its disk, before anybody hears of the last one. Null for never.</summary>
     public int? CommitsBeforeCrash { get; set; }
 
@@ -59,6 +62,12 @@ internal sealed class ClubPeer
 
     /// <summary>True once it has given up its state for a base. It may then not know the outcome of a write.</summary>
     public bool HasSkipped { get; set; }
+
+    /// <summary>True once it has done so without the end of the chapter that it was reading, for a base that has no lower number.</summary>
+    public bool HasSkippedBlindly { get; set; }
+
+    /// <summary>The receipts of the writes that it has shown as final. A restore puts those of the backup back.</summary>
+    public HashSet<string> SeenFinal { get; set; } = [];
 
     /// <summary>The group in its memory, or null if the peer is down or has not loaded it.</summary>
     public GroupContext? Group => (Host?.Machine as GroupMachine)?.Context;

@@ -18,6 +18,8 @@ internal static class GroupPlan
         Add(ClubForgetting.Forget, random.Pick([0, 0, 1, 1, 2]));
         Add(ClubForgetting.Absence, random.Pick([0, 0, 0, 1]));
         Add(ClubMove.Move, random.Pick([0, 0, 0, 1]));
+        Add(ClubFaults.NoticedRestore, random.Pick([0, 0, 0, 1, 2]));
+        Add(ClubFaults.OnlyRelay, random.Pick([0, 0, 1]), within: 0);
         return new(seed, devices, Kind, sealer, [.. steps.OrderBy(step => step.At)]);
 
         void Add(string name, int times, double within = Seconds)

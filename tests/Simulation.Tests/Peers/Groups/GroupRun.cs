@@ -13,7 +13,6 @@ internal sealed class GroupRun
     private readonly UserHelp _help;
     private readonly Dictionary<HonestPeer, (ClubPeer Peer, StepCheck Check)> _peers = [];
     private readonly Dictionary<ClubPeer, long> _diskChanges = [];
-    private readonly HashSet<(TimeSpan, string)> _warnings = [];
 
     private GroupRun(Plan plan, PeerWorld world)
     {
@@ -54,7 +53,7 @@ internal sealed class GroupRun
         if (Settle() is { } unsettled) return unsettled;
         _club.Calls.Clear();
         new ClubMembers(_club, _random).JoinNext(_club.Founder);
-        return Settle() ?? WriteLast() ?? FindChatter() ?? CheckWrites()
+        return Settle() ?? WriteLast() ?? FindChatter() ?? CheckWrites() ?? PutBack()
             ?? new RelayCheck(_club).FindSecret() ?? new ErasureCheck(_club).FindRemains();
     }
 
@@ -91,7 +90,6 @@ internal sealed class GroupRun
     private void OnWarned(string warning)
     {
         if (warning.Contains("a call has failed", StringComparison.Ordinal)) World.Found(new("exception", warning));
-        if (warning.Contains("was final", StringComparison.Ordinal) && !_warnings.Add((World.World.Now, warning))) World.Found(new("twice", warning));
     }
 
     private Violation? Settle()
@@ -130,6 +128,14 @@ internal sealed class GroupRun
         _club.Counters.Add("takeovers", _club.Founder.Group!.Replica.Roster.Reigns.Count - 1);
         _club.Counters.Add("writes that a removed device must not read", _club.Writes.Count(write => write.HiddenFrom.Count > 0));
         return new WriteCheck(_club, [.. _peers.Values.SelectMany(each => each.Check.Final.EverFinal)]).FindWrong();
+    }
+
+    private Violation? PutBack()
+    {
+        var loss = new LossCheck(_club);
+        if (loss.FindUnlisted() is { } unlisted) return unlisted;
+        loss.PutBack();
+        return Settle() ?? loss.FindMissing();
     }
 
     private const int PatienceSeconds = 20, SettleSecondsMax = 150;

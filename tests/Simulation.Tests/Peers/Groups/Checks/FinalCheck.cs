@@ -17,7 +17,8 @@ internal sealed class FinalCheck(Club club, ClubPeer device)
     {
         var receipts = group.View.IsReady ? ClubRules.ReceiptsIn(group.View.Final) : [];
         EverFinal.UnionWith(receipts);
-        return FindUndone(group.Replica, receipts) ?? FindRepeated(group.View, receipts) ?? FindLeak(group.View, receipts);
+        device.SeenFinal.UnionWith(receipts);
+        return FindUndone(group.Replica, receipts) ?? FindRepeated(group.View, receipts) ?? FindSentAgain(group.Replica) ?? FindLeak(group.View, receipts);
     }
 
     private Violation? FindUndone(GroupReplica replica, HashSet<string> receipts)
@@ -40,8 +41,13 @@ internal sealed class FinalCheck(Club club, ClubPeer device)
         return null;
     }
 
-    private Violation? FindRepeated(GroupView view, HashSet<string> receipts) => view.IsReady && ClubRules.TallyIn(view.Final) != receipts.Count
+    private Violation? FindRepeated(GroupView view, HashSet<string> receipts) =>
+        view.IsReady && !club.HasPutBack && ClubRules.TallyIn(view.Final) != receipts.Count
         ? new("once", $"on {device.Name}, {receipts.Count} writes have counted {ClubRules.TallyIn(view.Final)} times") : null;
+
+    private Violation? FindSentAgain(GroupReplica replica) =>
+        club.Writes.Find(write => write.Id is { } id && device.SeenFinal.Contains(write.Receipt) && replica.Parts.Outbox.Find(id) is not null) is { } again
+        && replica.Condition.IsCurrent ? new("once", $"{again} was final there, and is sent again") : null;
 
     private Violation? FindLeak(GroupView view, HashSet<string> receipts)
     {

@@ -9,6 +9,7 @@ internal sealed class StepCheck(Club club, ClubPeer peer)
     private readonly ChangesCheck? _changes = peer.HasSubscriber ? new(club, peer) : null;
     private (GroupContext? Group, long Changes, ContentHash Head, ChapterPlace? Place, int Forks) _seen;
     private (GroupParts? Parts, ContentHash? File, int Drops) _origin;
+    private (GroupState State, ChapterPlace Place)? _final;
 
     public FinalCheck Final { get; } = new(club, peer);
 
@@ -34,6 +35,7 @@ internal sealed class StepCheck(Club club, ClubPeer peer)
     {
         if (_origin.Parts != parts) parts.Reader.Replaced += (_, _) => OnReplaced(parts);
         else if (parts.Dropper.Count > _origin.Drops) club.Counters.Add(parts.Dropper.ForgottenAt is null ? "drops without a call" : "drops after a call");
+        if (parts.Reader.Final is { } final) _final = (final.State, final.Place);
         _origin = (parts, parts.Loader.Origin?.File, parts.Dropper.Count);
     }
 
@@ -41,6 +43,8 @@ internal sealed class StepCheck(Club club, ClubPeer peer)
     {
         if (_origin.File is null || _origin.File == parts.Loader.Origin!.File) return;
         peer.HasSkipped = true;
+        if (_final is var (state, place) && parts.Logs.Roster.FindChapter(place.ChapterId) is { Last: { } last } && place.Count < last.Count)
+            peer.HasSkippedBlindly |= state.Numbers.All(device => device.Value <= parts.Reader.Final!.NumberOf(device.Key));
         club.Counters.Add("states given up for a base");
     }
 }

@@ -25,6 +25,7 @@ internal sealed class WriteCheck(Club club, HashSet<string> everFinal)
         {
             bool isDenied = isIn && view.Show().Settlement.Explain(id) is { IsFinal: false } or { Verdict.IsLive: false };
             if (counts) return isDenied ? "counts, but its device denies that" : Count("count");
+            if (write.Device.SeenFinal.Contains(write.Receipt)) return WhatIsWrongAfterUndoing(write, isIn && !isDenied && view.Show().Settlement.Explain(id) is not null);
             if (write.IsAfterBackup) return Count("were lost with a restored disk");
             return !isIn && club.MayGoBack ? Count("were undone after their device's removal") : "is lost";
         }
@@ -32,6 +33,10 @@ internal sealed class WriteCheck(Club club, HashSet<string> everFinal)
         if (reason == Outbox.OutcomeUnknown) return MayBeUnknown(write.Device) ? Count("have an unknown outcome") : "has an unknown outcome without a cause";
         return counts ? "is in the review, but counts" : Count("are in the review");
     }
+
+    // LossCheck looks for its receipt.
+    private string? WhatIsWrongAfterUndoing(ClubWrite write, bool isCalledLive) =>
+        isCalledLive && !write.Device.HasSkipped ? "is undone, but its device says that it counts" : Count("were undone");
 
     private bool MayBeUnknown(ClubPeer device) => device.Restores > 0 || device.MayReturn || device.HasSkipped || club.WasSealerRestored;
 

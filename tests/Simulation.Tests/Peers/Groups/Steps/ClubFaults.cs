@@ -6,8 +6,10 @@ internal sealed class ClubFaults(Club club, Random random)
     /// <summary>Returns false if the step is of another class.</summary>
     public bool Run(string step)
     {
-        if (!All.Contains(step)) return false;
-        Hit(random.Next(3) == 0 ? club.Sealer : random.Pick([.. club.Peers.Where(peer => peer.Follows)]), step);
+        if (step == OnlyRelay) SeparateAllDevices();
+        else if (step == NoticedRestore) BackUpAndRestore(club.Sealer, cutsOffWitnesses: true, isNoticed: true);
+        else if (!All.Contains(step)) return false;
+        else Hit(random.Next(3) == 0 ? club.Sealer : random.Pick([.. club.Peers.Where(peer => peer.Follows)]), step);
         return true;
     }
 
@@ -52,13 +54,20 @@ internal sealed class ClubFaults(Club club, Random random)
         }
     }
 
-    private void Separate(ClubPeer one, ClubPeer other)
+    // Browsers and phones cannot dial each other.
+    private void SeparateAllDevices()
     {
+        club.Counters.Add("clubs that meet only through the relay");
+        foreach (var (one, other) in club.Devices.SelectMany(one => club.Devices.Select(other => (one, other)))) Separate(one, other, isForGood: true);
+    }
+
+    private void Separate(ClubPeer one, ClubPeer other, bool isForGood = false)
+    {
+        if (!club.World.Apart.Add((one.Name, other.Name))) return;
         club.Trace($"{one.Name} and {other.Name} are apart");
-        club.World.Apart.Add((one.Name, other.Name));
         string[] names = [one.Name, other.Name];
         foreach (var wire in club.World.Wires.Where(wire => names.Contains(wire.One.Owner) && names.Contains(wire.Other.Owner)).ToArray()) wire.Break();
-        Later(() => club.World.Apart.Remove((one.Name, other.Name)));
+        if (!isForGood) Later(() => club.World.Apart.Remove((one.Name, other.Name)));
     }
 
     private void FallSilent()
@@ -96,9 +105,9 @@ internal sealed class ClubFaults(Club club, Random random)
     }
 
     // A restored sealer forks only if it seals before it hears from a peer that has its lost seals.
-    private void BackUpAndRestore(ClubPeer victim, bool cutsOffWitnesses)
+    private void BackUpAndRestore(ClubPeer victim, bool cutsOffWitnesses, bool isNoticed = false)
     {
-        var (backup, saved) = (victim.Peer.Disk.Copy(), club.Writes.FindAll(write => write.Id is not null));
+        var (backup, saved, seen) = (victim.Peer.Disk.Copy(), club.Writes.FindAll(write => write.Id is not null), victim.SeenFinal.ToHashSet());
         var writer = cutsOffWitnesses ? new ClubWrites(club, random).PickWriter() : null;
         club.Trace($"{victim.Name} is backed up");
         if (writer is not null && writer != victim) GoOffline(writer);
@@ -108,8 +117,11 @@ internal sealed class ClubFaults(Club club, Random random)
             victim.Peer.Die();
             victim.Peer.Disk.PutBack(backup);
             victim.Restores++;
+            victim.SeenFinal = seen;
             foreach (var write in club.Writes.Except(saved).Where(write => write.Device == victim)) write.IsAfterBackup = true;
-            club.Counters.Add(victim == club.Sealer ? "restored sealers" : "other restores");
+            club.Counters.Add(victim != club.Sealer ? "other restores" : isNoticed ? "restores that the sealer notices" : "restored sealers");
+            victim.HasUnnoticedRestore |= !isNoticed;
+            if (isNoticed) victim.Peer.Waits.Declare();
             club.Trace($"{victim.Name} is restored");
             if (writer is not null) club.Peers.Except([writer, victim, club.Relay]).ToList().ForEach(GoOffline);
             victim.Restart();
@@ -122,6 +134,7 @@ internal sealed class ClubFaults(Club club, Random random)
 
     private void Later(Action action) => club.After(0.5 + (random.NextDouble() * 7.5), action);
 
+    public const string NoticedRestore = "restore-sealer-noticed", OnlyRelay = "meet-only-at-relay";
     private const string Offline = "go-offline", Partition = "part", Silence = "silence";
     private const string CrashInWrite = "kill-in-write", CrashAfterCommit = "kill-after-commit";
     private const string FullDisk = "full-disk", WrongClock = "wrong-clock", Restore = "restore-backup", Fork = "restore-sealer-unseen";

@@ -13,7 +13,8 @@ internal sealed class UserHelp(Club club)
     public void Give()
     {
         if (club.Founder.Group?.Replica is not { } founder) return;
-        if (club.Members.FirstOrDefault(device => device.Group?.Replica.Condition.IsAhead == true) is { } ahead) ChooseLine(ahead);
+        if (club.WasSealerRestored && club.Sealer.Group?.Replica.Parts.Wait.IsWaiting == true) Resume();
+        else if (club.Members.FirstOrDefault(device => device.Group?.Replica.Condition.IsAhead == true) is { } ahead) ChooseLine(ahead);
         else if (club.WasSealerRestored && HasRivalRepairs(founder.Roster)) TakeOver("two repairs were sealed");
         else if (club.MayGoBack && HasLostBlocks(founder)) TakeOver("a chapter's last blocks were lost");
         else if (club.WasSealerRestored && HasLostBase(founder)) TakeOver("a base was lost with the blocks before it");
@@ -51,6 +52,15 @@ internal sealed class UserHelp(Club club)
     }
 
     private static bool LacksErasure(Roster line, Roster other) => other.ForgottenAt is { } erasure && !line.Has(erasure.Id);
+
+    // All devices are online by now. An open link, or a device that has lost its admission, is still missing.
+    private void Resume()
+    {
+        club.Counters.Add("waits that the operator has ended");
+        club.Trace($"the operator of {club.Sealer.Name} resumes");
+        club.Sealer.Peer.Waits.Resume();
+        club.Sealer.Request(new ObjectProtocol.GetStatus());
+    }
 
     private void TakeOver(string cause, ClubPeer? device = null)
     {
