@@ -53,8 +53,8 @@ public sealed record GroupTrouble(GroupTroubleKind Kind, string Text)
 [JsonConverter(typeof(NamedEnumConverter<GroupTroubleKind>))]
 public enum GroupTroubleKind
 {
-    /// <summary>The sealer has contradicted itself, so nothing becomes final until an owner's device has repaired that. Writes are kept.</summary>
-    Paused,
+    /// <summary>The sealer has gone on without changes that were final here. Reload to follow it, or take the group over. Writes are kept.</summary>
+    Apart,
 
     /// <summary>This device keeps its writes to itself, because a removal is not sealed yet, or it doubts a member.</summary>
     HoldingBack,
@@ -85,9 +85,6 @@ public enum GroupTroubleKind
 
     /// <summary>A takeover has undone this device's admission. The device asks again, but may need a new invitation.</summary>
     NotAdmitted,
-
-    /// <summary>This owner's device has final writes that a takeover would lose. Take the group over on it, or give them up by reloading.</summary>
-    Ahead,
 
     /// <summary>This is a space with rules, the predecessor of groups. It is read-only until an owner calls <see cref="UserGroups.UpgradeAsync"/>.</summary>
     NeedsUpgrade,

@@ -34,7 +34,7 @@ internal static class GroupTakeover
     public static Task EndDoubtsAsync(ObjectHandle group, IEnumerable<string> seen, CancellationToken cancel) =>
         group.ApplyAsync(new GroupMessages.EndDoubts([.. seen]), cancel);
 
-    /// <summary>Replaces contested items by a manager's newest. With <paramref name="lose"/>, it also gives up writes that a takeover lacks.</summary>
+    /// <summary>Replaces contested items by a manager's newest. With <paramref name="lose"/>, an apart device follows the sealer.</summary>
     /// <exception cref="HhsException">No manager has published other items, or no peer has sent them within a minute.</exception>
     public static async Task LoadNewestBaseAsync(ObjectHandle group, bool lose, CancellationToken cancel)
     {

@@ -146,10 +146,7 @@ public interface IGroup<T> where T : class
     /// <param name="sealer">The address or key id of the new sealer, or null for this device.</param>
     /// <param name="words">An owner's recovery phrase. Null takes the phrase that is still stored on this device.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="HhsException">
-    /// The phrase is no owner's, or the new sealer stays away for a minute. Or this device may lack writes that nobody can send again.
-    /// A call a minute later then goes on without them.
-    /// </exception>
+    /// <exception cref="HhsException">The phrase is no owner's, or the new sealer stays away for a minute.</exception>
     Task TakeOverAsync(string? sealer, string? words = null, CancellationToken cancel = default);
 
     /// <summary>Trusts the people that <see cref="GroupTroubleKind.Doubts"/> names, so that this device shares its writes again.</summary>
@@ -158,10 +155,12 @@ public interface IGroup<T> where T : class
     Task EndDoubtsAsync(GroupTrouble seen, CancellationToken cancel = default);
 
     /// <summary>Replaces this device's items by those that a manager has published last. Use it after <see cref="GroupTroubleKind.Contested"/>.</summary>
-    /// <remarks>Without that trouble or <see cref="GroupTroubleKind.Ahead"/>, it changes nothing.</remarks>
-    /// <param name="lose">True to give up the final writes that <see cref="GroupTroubleKind.Ahead"/> reports.</param>
+    /// <remarks>After <see cref="GroupTroubleKind.Apart"/>, it follows the sealer instead. Without either trouble, it changes nothing.</remarks>
+    /// <param name="lose">True to give up the final changes that the sealer lacks. Their items go to the review.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="HhsException">No manager has published other items yet, or the device is ahead and <paramref name="lose"/> is false.</exception>
+    /// <exception cref="HhsException">
+    /// No manager has published other items yet. Or the device is apart, and <paramref name="lose"/> is false or the sealer has a former owner.
+    /// </exception>
     Task ReloadAsync(bool lose = false, CancellationToken cancel = default);
 
     /// <summary>Makes this device seal all its groups again after a restore or a move, without waiting for the other devices.</summary>

@@ -6,9 +6,9 @@ namespace Hhs.Groups;
 
 /// <summary>The local copies of a group's chapters. Each is loaded at its first use.</summary>
 /// <remarks>
-/// A chapter normally has one copy. After a fork, the roster can end the chapter on another branch, which is then downloaded into a new copy.
+/// A chapter normally has one copy. After a fork, the roster or the user can choose another branch, which is then downloaded into a new copy.
 /// Each copy that the device has read stays, because it may have the only record of an own write, and an owner may have to take over from it.
-/// A further branch is read only after a further takeover, so the sealer alone can fill only two copies.
+/// A further branch is read only after a further takeover or choice, so the sealer alone can fill only two copies.
 /// </remarks>
 internal sealed class ChapterLogs
 {
@@ -37,8 +37,7 @@ internal sealed class ChapterLogs
     public long CountRecords() => Names.Sum(log => (long)_store.CountOf(log));
 
     /// <summary>Returns the copy that has the whole chapter, or else the one that is being filled.</summary>
-    /// <remarks>The present chapter is always in the first copy. It is read block by block, so a change of the copy would mix two branches.</remarks>
-    public ChapterLog Of(Chapter chapter) => FindComplete(chapter) ?? CopyOf(chapter.Id, HasBranches(chapter) ? NewestCopyOf(chapter.Id) : 0);
+    public ChapterLog Of(Chapter chapter) => FindComplete(chapter) ?? CopyOf(chapter.Id, NewestCopyOf(chapter.Id));
 
     /// <summary>Returns the copy of an ended chapter that reaches its last seal, or null.</summary>
     public ChapterLog? FindComplete(Chapter chapter)
@@ -59,7 +58,9 @@ internal sealed class ChapterLogs
         (_laterCopies.GetValueOrDefault(chapter) ?? Enumerable.Empty<int>()).Prepend(0).Select(copy => CopyOf(chapter, copy));
 
     /// <summary>Returns true if an ended chapter is known to have two branches.</summary>
-    public bool HasBranches(Chapter chapter) => chapter.End is not null && _laterCopies.ContainsKey(chapter.Id);
+    public bool HasBranches(Chapter chapter) => chapter.End is not null && HasCopies(chapter);
+
+    public bool HasCopies(Chapter chapter) => _laterCopies.ContainsKey(chapter.Id);
 
     /// <summary>Notes that the device reads a copy, so that <see cref="StartAgain"/> keeps it.</summary>
     public void Keep(ChapterLog copy)

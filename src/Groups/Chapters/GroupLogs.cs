@@ -13,7 +13,7 @@ internal sealed class GroupLogs
 
     public GroupLogs(IGroupStore store, RosterLog roster, Diary diary, Func<long> seconds)
     {
-        (RosterLog, Diary, Files, Forks) = (roster, diary, new(store), new(diary, roster));
+        (RosterLog, Diary, Files) = (roster, diary, new(store));
         Chapters = new(store, roster, diary);
         Requests = new(diary, roster, seconds);
         Entries = new(diary, roster, Chapters);
@@ -33,8 +33,6 @@ internal sealed class GroupLogs
 
     public BaseFiles Files { get; }
 
-    public Forks Forks { get; }
-
     public PendingRequests Requests { get; }
 
     public PendingEntries Entries { get; }
@@ -51,12 +49,14 @@ internal sealed class GroupLogs
     /// <summary>Raised after the node has changed to another line, with the old line and the seals that only the new one has.</summary>
     public event Action<Roster, IReadOnlyList<JudgedSeal>>? Switched;
 
+    /// <summary>Raised when the user chooses the sealer's line, before anything has changed.</summary>
+    public event Action? Leaving;
+
     /// <summary>Raised for each welcome that arrives, sealed or not.</summary>
     public event Action<GroupEntry>? Welcomed;
 
     public void LoadPending()
     {
-        Forks.Load();
         Requests.Load();
         Entries.Load();
     }
@@ -64,30 +64,34 @@ internal sealed class GroupLogs
     /// <summary>Adds a block that <see cref="RosterJudge"/> has accepted as the line's next.</summary>
     public void Extend(Block block, JudgedSeal decision)
     {
-        var present = Chapters.Of(Roster.Present);
         Extending?.Invoke(decision);
         RosterLog.Append(block, decision);
         Requests.List.Remove(decision.Request);
         _blocks++;
-        if (!decision.EndsChapter) return;
-        Entries.CheckAgain();
-        Forks.CheckAgain();
-        Forks.Compare(block.Seal, present.TipSeal);
+        if (decision.EndsChapter) Entries.CheckAgain();
     }
 
     /// <summary>Changes to another line. The first block follows a seal of the present line, and the removals after that seal are asked for again.</summary>
     public void Switch(IReadOnlyList<(Block Block, JudgedSeal JudgedSeal)> path)
     {
-        var (old, left) = (Roster, RosterLog.SealOf(Roster.Line[path[0].JudgedSeal.Number]));
+        var old = Roster;
         var lost = old.Line.Skip(path[0].JudgedSeal.Number).Where(decision => decision.IsRemoval).Select(each => RosterLog.RequestAt(each.Number)).ToList();
         foreach (var (block, decision) in path) RosterLog.Append(block, decision);
         _blocks++;
         Chapters.Reload();
         Entries.CheckAgain();
-        Forks.CheckAgain();
-        Forks.Compare(path[0].Block.Seal, left);
         lost.ForEach(Requests.AddLost);
         Switched?.Invoke(old, [.. path.Select(step => step.JudgedSeal)]);
+    }
+
+    public void OnLeaving() => Leaving?.Invoke();
+
+    /// <summary>Starts an empty copy of the present chapter, because its blocks may be of another branch.</summary>
+    public void StartPresentAgain()
+    {
+        if (Chapters.Of(Roster.Present) is { Count: 0, HasOtherRecords: false }) return;
+        Chapters.StartAgain(Roster.Present);
+        Entries.CheckAgain();
     }
 
     /// <summary>Adds the next block of a chapter. Returns the reason if it is refused.</summary>

@@ -87,8 +87,7 @@ internal sealed class Dropper(GroupLogs logs, OwnKeys own, Holdings holdings, De
 
     private bool IsRelay => own.Device is null && !history.HasState;
 
-    // Until a fork is repaired, an owner may have to go on from any of the chapters.
-    private bool MayDrop => logs.Forks.Open.Count == 0 && (IsRelay ? holdings.HasNewestBase : history.IsSettled);
+    private bool MayDrop => IsRelay ? holdings.HasNewestBase : history.IsSettled;
 
     private int? OldestUnscrubbed => IndexIn(Note.Unscrubbed) + BeforeAllChapters;
 

@@ -1,7 +1,7 @@
 namespace Hhs.Groups;
 
-/// <summary>Two seals of one sealer that cannot both hold. A relay that was restored from a backup can cause one.</summary>
-/// <remarks>Source: docs/protocol/groups.md#takeovers.</remarks>
+/// <summary>Two seals of one sealer that cannot both hold. A stored repair has them as its proof.</summary>
+/// <remarks>Source: docs/protocol/groups.md#stored-repairs.</remarks>
 /// <param name="One">A seal.</param>
 /// <param name="Other">The seal that contradicts it.</param>
 /// <param name="Start">The reign of two roster seals, or else the chapter. Either is the id of a roster seal.</param>

@@ -2,7 +2,7 @@ namespace Hhs.Groups;
 
 /// <summary>An owner's decision to go on after a certain seal, with a certain sealer. It is its own seal, and ends the chapter.</summary>
 /// <remarks>
-/// Her phrase writes it with a higher term. Her device writes it as a repair, with the proof of a fork, and keeps the sealer and the term.
+/// Her phrase writes it with a higher term. Stored groups can also have repairs, which keep the sealer and the term, and prove a fork.
 /// Source: docs/protocol/groups.md#takeovers.
 /// </remarks>
 internal sealed record Takeover(int Number, ContentHash After, long Time, ChapterPlace Last, KeyId Sealer, long Term, Fork? Proof)

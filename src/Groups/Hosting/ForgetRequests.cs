@@ -65,9 +65,8 @@ internal sealed class ForgetRequests(GroupContext context, StoreEraser eraser) :
 
     private string? FindAwaited(Wish wish)
     {
-        if (Replica.Condition.HasFork) return "the repair of the group, whose sealer has contradicted itself";
+        if (Replica.Condition.IsApart) return GroupTroubles.DescribeSealer(Replica);
         if (!wish.IsDone && Replica.Condition.IsSealerWaiting) return GroupTroubles.DescribeSealer(Replica);
-        if (!wish.IsDone && Replica.Sync.SealsAlone) return "a relay or a member's device, which shows that this device is up to date";
         if (!wish.IsDone) return $"{Sealer} to seal this device's writes and the new base{OtherOwnersHint}";
         if (eraser.Failure is { } failure) return $"this device's store, which could not be scrubbed: {failure.TrimEnd('.')}";
         if (!Dropper.HasForgotten) return "this device to erase the old data from its store";

@@ -52,7 +52,7 @@ internal sealed class TakeoverRequests(GroupContext context) : IGroupRequests
     {
         var condition = Replica.Condition;
         bool isSame = Roster.Reigns[^1] is { Number: > 0 } reign && reign.Author == owner && Roster.Sealer == sealer;
-        bool isStuck = condition.HasFork || condition.IsAhead || !condition.IsCurrent || Replica.Sync.HighestTerm > Roster.Term.Number;
+        bool isStuck = condition.IsApart || !condition.IsCurrent || Replica.Sync.HighestTerm > Roster.Term.Number;
         return isSame && !isStuck && (!HasNewBase || !condition.IsSealerConnected);
     }
 
@@ -68,13 +68,13 @@ internal sealed class TakeoverRequests(GroupContext context) : IGroupRequests
     // Loading gives up a state that this device may have verified itself.
     private object LoadNewestBase(bool lose) => Replica.Condition switch
     {
-        { IsAhead: true } when !lose => Respond(WouldLoseWrites, Done),
-        { IsAhead: true } => Respond(Replica.Actions.FollowDeclinedTakeover().Error, OutcomeOfLoading),
+        { IsApart: true } when !lose => Respond(WouldLoseWrites, Done),
+        { IsApart: true } => Respond(Replica.Actions.FollowSealer().Error, OutcomeOfLoading),
         { ContestedAuthor: not null } => Respond(Replica.Actions.LoadNewestBase().Error, OutcomeOfLoading),
         _ => Respond(null, Done),
     };
 
-    private object OutcomeOfLoading() => Replica.Parts.Loader.MustSkip || Replica.Condition is { IsCurrent: false } or { IsAhead: true }
+    private object OutcomeOfLoading() => Replica.Parts.Loader.MustSkip || Replica.Condition is { IsCurrent: false } or { IsApart: true }
         ? Awaiting("the group's newest rules and items, from the sealer or from a member's device")
         : Done();
 
@@ -97,7 +97,7 @@ internal sealed class TakeoverRequests(GroupContext context) : IGroupRequests
     private static readonly Reject NoOwner = Ruling.No("a takeover needs an owner's recovery phrase, and this one is not an owner's");
 
     private static readonly Reject WouldLoseWrites =
-        Ruling.No("this device has final writes that a takeover lacks: take the group over here to keep them, or reload with 'lose' to give them up");
+        Ruling.No("this device has final changes that the sealer lacks: take the group over here to keep them, or reload with 'lose' to give them up");
 
     private const int TicketsMax = 16;
 }

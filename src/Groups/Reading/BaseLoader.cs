@@ -1,10 +1,11 @@
 namespace Hhs.Groups;
 
 /// <summary>Gives a device the state from which it reads: its <see cref="Origin"/>, or else the newest base. Source: docs/protocol/groups.md#bases.</summary>
-internal sealed class BaseLoader(GroupLogs logs, OwnKeys own, ChapterSeeds seeds)
+internal sealed class BaseLoader(GroupLogs logs, ChapterSeeds seeds)
 {
     private readonly HashSet<(ContentHash File, ContentHash Key)> _unreadable = [];
     private (ContentHash Seal, Request.Base? Request) _newest;
+    private (ContentHash Seal, GroupState? State) _lacking;
 
     public Origin? Origin { get; private set; } = Origin.In(logs.Diary);
 
@@ -44,10 +45,16 @@ internal sealed class BaseLoader(GroupLogs logs, OwnKeys own, ChapterSeeds seeds
         return null;
     }
 
+    /// <summary>Returns true if <see cref="TryLoadNewest"/> has found that the newest base lacks writes of a state.</summary>
+    public bool LacksWritesOf(GroupState state) =>
+        ReferenceEquals(_lacking.State, state) && logs.Roster.Bases is [.., var newest] && newest.Id == _lacking.Seal;
+
     /// <summary>Makes the newest base the origin. Returns null while its file or its chapter's key is missing, or if it is malformed.</summary>
-    public FinalState? TryLoadNewest()
+    /// <param name="kept">A state whose writes the base must have, or null. Dropped chapters prove no fork, but a lower number does.</param>
+    public FinalState? TryLoadNewest(GroupState? kept)
     {
-        if (AwaitsRepair || Newest is not { } request || !logs.Files.IsComplete(request)) return null;
+        if (kept is not null && LacksWritesOf(kept)) return null;
+        if (Newest is not { } request || !logs.Files.IsComplete(request)) return null;
         var chapter = logs.Roster.ChapterAt(logs.Roster.Bases[^1].Number);
         if (chapter.Format > GroupLimits.Format || seeds.Of(chapter) is not { Key: { } key } seed) return null;
 
@@ -59,10 +66,12 @@ internal sealed class BaseLoader(GroupLogs logs, OwnKeys own, ChapterSeeds seeds
             _unreadable.Add((request.File, seed.Entry));
             return null;
         }
+        if (kept?.Numbers.Any(device => device.Value > state.Numbers[device.Key]) == true)
+        {
+            _lacking = (_newest.Seal, kept);
+            return null;
+        }
         SetOrigin(origin);
         return new(chapter.Id, state);
     }
-
-    // The device's state may be on the other branch, which only a takeover may undo. An owner's device needs the base to write that.
-    private bool AwaitsRepair => Origin is not null && logs.Forks.Open.Count > 0 && own.Right < Right.Own;
 }

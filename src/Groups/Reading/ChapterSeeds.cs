@@ -23,7 +23,7 @@ internal sealed class ChapterSeeds(GroupLogs logs, ReceivedSecrets secrets, Grou
     {
         var log = chapter.End is null ? logs.Chapters.Of(chapter) : logs.Chapters.FindComplete(chapter);
         if (log is null || secrets.GroupSecret is not { } secret) return null;
-        var situation = new Situation(chapter.End?.Id, log.KeyBlocks.Count, secrets.Version, Roster.Head.Id);
+        var situation = new Situation(chapter.End?.Id, log.Name, log.KeyBlocks.Count, secrets.Version, Roster.Head.Id);
         if (_known.TryGetValue(chapter.Id, out var known) && situation.Keeps(known.When, known.Seed)) return known.Seed;
         _isComputing = false;
         var seed = Find(chapter, log, secret);
@@ -139,8 +139,9 @@ internal sealed class ChapterSeeds(GroupLogs logs, ReceivedSecrets secrets, Grou
     private const int HashBytes = ContentHash.SizeBytes;
 
     /// <summary>The facts on which the search for a seed depends.</summary>
-    private sealed record Situation(ContentHash? End, int KeyBlocks, int Welcomes, ContentHash Head)
+    private sealed record Situation(ContentHash? End, string Copy, int KeyBlocks, int Welcomes, ContentHash Head)
     {
-        public bool Keeps(Situation earlier, Seed? seed) => seed is { Bytes: not null, IsCertain: true } ? End == earlier.End : this == earlier;
+        public bool Keeps(Situation earlier, Seed? seed) =>
+            seed is { Bytes: not null, IsCertain: true } ? (End, Copy) == (earlier.End, earlier.Copy) : this == earlier;
     }
 }

@@ -12,24 +12,32 @@ internal sealed class Doubts
     private readonly GroupLogs _logs;
     private readonly OwnKeys _own;
     private readonly StoredDoubts _stored;
+    private readonly SharedChapter _shared;
 
     public Doubts(GroupLogs logs, OwnKeys own)
     {
-        (_logs, _own, _stored) = (logs, own, new(logs.Diary));
+        (_logs, _own, _stored, _shared) = (logs, own, new(logs.Diary), new(logs));
         logs.Extending += OnExtending;
         logs.Switched += OnSwitched;
     }
 
-    public IReadOnlyCollection<Suspect> Doubted => _stored.Doubted;
+    public IEnumerable<Suspect> Doubted => SharesChapter ? _stored.Doubted.Union(Informed.Except(BeingRemoved)) : _stored.Doubted;
+
+    /// <summary>True if a reader whom another branch has removed may have the present chapter's key.</summary>
+    public bool SharesChapter => _shared.Readers.Any();
 
     /// <summary>The ids of <see cref="Doubted"/>, in order.</summary>
     public string[] Ids => [.. Doubted.Select(suspect => suspect.Id).Order(StringComparer.Ordinal)];
 
     /// <summary>True while the device must encrypt nothing: it doubts somebody, or knows a removal that its line has not sealed.</summary>
-    public bool HoldsBack => Doubted.Count > 0 || _logs.Requests.Removals.Any() || KnowsRemovalInFork;
+    public bool HoldsBack => _stored.Doubted.Count > 0 || SharesChapter || _logs.Requests.Removals.Any();
 
-    /// <summary>Returns true if the device follows no takeover by this key.</summary>
-    public bool Suspects(KeyId author) => _stored.Doubted.Overlaps([new(author), new(Roster.PersonOf(author), AsOwner: true)]);
+    /// <summary>Returns true if the device follows no takeover or grant by this key on a line.</summary>
+    public bool Suspects(KeyId author, Roster line) =>
+        _stored.Doubted.Overlaps([new(author), new(Roster.PersonOf(author), AsOwner: true)]) && !HasSoleCause(line, author);
+
+    /// <summary>Returns true if the device would doubt a person or her ownership, if another line brought her back.</summary>
+    public bool Remembers(KeyId person) => _stored.Gone.Overlaps([new(person), new(person, AsOwner: true)]);
 
     /// <summary>Doubts a member whom this device has seen removed before the group began, and all whom she has brought in.</summary>
     public void Add(Member member) => DoubtWithTheirNewcomers([new(member.Id), .. member.Readers.Select(reader => new Suspect(reader.Key))], from: 1);
@@ -37,7 +45,8 @@ internal sealed class Doubts
     /// <summary>Ends the doubts with these ids, on the user's word. A doubt that has arisen since she looked stays.</summary>
     public void End(IEnumerable<string> seen)
     {
-        var accepted = Doubted.IntersectBy(seen, suspect => suspect.Id).ToHashSet();
+        var accepted = _stored.Doubted.IntersectBy(seen, suspect => suspect.Id).ToHashSet();
+        _shared.Accept([.. Informed.IntersectBy(seen, suspect => suspect.Id).Select(suspect => suspect.Key)]);
         _stored.Gone.ExceptWith(accepted);
         _stored.Strikes.RemoveWhere(strike => accepted.Contains(new(strike.Device)));
         _stored.Doubted.ExceptWith(accepted);
@@ -51,7 +60,8 @@ internal sealed class Doubts
     {
         JudgedSeal[] removals = [.. other.Line.Skip(from).Where(IsChapterEndingRemoval)];
         if (!IsWatching || removals.Length == 0) return;
-        HoldBackUntilTakeover();
+        DoubtReadersWithThePresentKey(removals, from);
+        NoteSoleCauses(removals.Where(IsAuthorizedTake));
         DoubtWithTheirNewcomers(RemovedOnlyOn(other, removals.Where(IsAuthorizedTake)), from);
     }
 
@@ -64,7 +74,7 @@ internal sealed class Doubts
         if (own.Length > 0 && !isOfFormerOwner) return;
         var kept = RemovedOnlyOn(left, own.Where(seal => seal.Kind == EntryKind.Strike || IsAuthorizedTake(seal)));
         if (own.Length > 0) AddTheirNewcomers(kept, own[0].Number);
-        End([.. Doubted.Except(kept).Select(suspect => suspect.Id)]);
+        End([.. _stored.Doubted.Except(kept).Select(suspect => suspect.Id)]);
     }
 
     private void OnExtending(JudgedSeal seal)
@@ -84,15 +94,14 @@ internal sealed class Doubts
     {
         bool wasIn = _own.All.Any(key => old.FindReader(key.Signing.KeyId) is not null);
         if (!IsWatching && !wasIn) return;
-        int parted = path[0].Number;
+        int parted = old.Line.TakeWhile(seal => Roster.Has(seal.Id)).Count();
         JudgedSeal[] unsealed = [.. UnsealedRemovalsAt(old).ExceptBy(path.Select(seal => seal.Request), removal => removal.Request)];
         JudgedSeal[] undone = [.. old.Line.Skip(parted), .. unsealed];
-        bool isInFork = parted > Roster.Reigns[^1].Number && old.Line[parted].Kind != EntryKind.Takeover;
 
-        if (isInFork && undone.Any(IsChapterEndingRemoval)) HoldBackUntilTakeover();
+        EndDoubtsWhoseCauseIsInTheLine();
         RememberRemovalsOf(old, unsealed);
         DoubtThoseWhoAreBack(old, path);
-        if (!isInFork) DoubtReadersWithThePresentKey(old, undone, parted);
+        DoubtReadersWithThePresentKey(undone.Where(IsChapterEndingRemoval), parted);
         _stored.Strikes.RemoveWhere(strike => Roster.IsStruck(strike.Person, strike.Device));
         _stored.Save();
     }
@@ -102,11 +111,33 @@ internal sealed class Doubts
     /// <summary>A device watches from its first admission on, because a takeover may undo that admission, and it must miss no seal until its return.</summary>
     private bool IsWatching => _own.Device is not null || _stored.Exists;
 
-    /// <summary>A removal on a fork's other branch stops all writes, because its subject may have the key of this branch's present chapter.</summary>
-    private void HoldBackUntilTakeover() => _logs.Diary.Put(Note.RemovalInFork, default, Roster.Reigns[^1].Id.ToBytes());
+    /// <summary>A reader whom another branch has removed is doubted while a chapter of both branches goes on, because she may have its key.</summary>
+    private void DoubtReadersWithThePresentKey(IEnumerable<JudgedSeal> removals, int parted) =>
+        _shared.Add(removals.SelectMany(removal => removal.Removed), isPresentShared: Roster.Present.Start < parted);
 
-    /// <summary>That stop lasts for the present reign. Only a takeover ends a fork, and it begins a new chapter.</summary>
-    private bool KnowsRemovalInFork => _logs.Diary.Find(Note.RemovalInFork) is { } note && ContentHash.FromDigest(note.Span) == Roster.Reigns[^1].Id;
+    /// <summary>An owner who is doubted for one <c>take</c> alone still counts on the line with that seal, so that her heir can take over.</summary>
+    private void NoteSoleCauses(IEnumerable<JudgedSeal> takes)
+    {
+        foreach (var take in takes)
+        {
+            foreach (var person in take.Rights.Select(change => change.Person).Where(person => Roster.RightOf(person) == Right.Own))
+            {
+                if (!Suspects(person, Roster) && !Remembers(person)) _stored.SoleCauses[person] = take.Id;
+                else if (_stored.SoleCauses.GetValueOrDefault(person) != take.Id) _stored.SoleCauses.Remove(person);
+            }
+        }
+    }
+
+    /// <summary>That doubt ends on that line, and does not pass to those whom she brought in before the <c>take</c>.</summary>
+    private void EndDoubtsWhoseCauseIsInTheLine()
+    {
+        foreach (var take in _stored.SoleCauses.Values.Select(Roster.Find).OfType<JudgedSeal>())
+        {
+            var excused = DeparturesOf(take).Where(suspect => HasSoleCause(Roster, Roster.FindReader(suspect.Key)?.Person ?? suspect.Key));
+            _stored.Doubted.ExceptWith(excused);
+        }
+        _stored.SoleCauses.Clear();
+    }
 
     /// <summary>Another line's <c>take</c> counts only if its author has the right here. With a hostile sealer, a former owner can write any there.</summary>
     private bool IsAuthorizedTake(JudgedSeal removal) =>
@@ -171,28 +202,23 @@ internal sealed class Doubts
     /// <summary>Each remembered suspect whom the new line has is doubted, with those whom a suspect has brought in on that line alone.</summary>
     private void DoubtThoseWhoAreBack(Roster old, IReadOnlyList<JudgedSeal> path)
     {
-        HashSet<Suspect> suspects = [.. _stored.Gone, .. Doubted, .. path.SelectMany(StruckDevicesAdmittedBy)];
+        HashSet<Suspect> suspects = [.. _stored.Gone, .. _stored.Doubted, .. path.SelectMany(StruckDevicesAdmittedBy)];
         foreach (var seal in path)
         {
             if (suspects.Overlaps(SponsorsOf(seal, Roster))) suspects.UnionWith(ArrivalsOf(seal).Where(arrival => !arrival.IsIn(old)));
         }
         _stored.Doubted.Clear();
         _stored.Doubted.UnionWith(suspects.Where(suspect => suspect.IsIn(Roster)));
-        _stored.Gone.UnionWith(suspects.Except(Doubted));
-    }
-
-    /// <summary>A reader who joined and was removed on the old line alone is doubted, if her welcome opens a chapter that goes on in the new line.</summary>
-    private void DoubtReadersWithThePresentKey(Roster old, JudgedSeal[] undone, int parted)
-    {
-        if (Roster.Present.Start >= parted) return;
-        var removed = undone.Where(seal => seal.IsRemoval).SelectMany(removal => removal.Removed).Select(key => old.FindReader(key)!);
-        var informed = removed.Where(reader => reader.In >= parted && FirstWelcomedChapter(reader, old) <= Roster.Present.Index);
-        _stored.Doubted.UnionWith(informed.Select(reader => new Suspect(reader.Key)));
+        _stored.Gone.UnionWith(suspects.Except(_stored.Doubted));
     }
 
     // Queries that the rules share
 
     private Roster Roster => _logs.Roster;
+
+    private IEnumerable<Suspect> Informed => _shared.Readers.Select(key => new Suspect(key));
+
+    private bool HasSoleCause(Roster line, KeyId person) => _stored.SoleCauses.TryGetValue(person, out var take) && line.Has(take);
 
     private IEnumerable<Suspect> BeingRemoved => _logs.Requests.Removals.SelectMany(DeparturesOf);
 
@@ -220,6 +246,4 @@ internal sealed class Doubts
         .Select(removal => removal with { Number = line.Line.Count });
 
     private static bool IsChapterEndingRemoval(JudgedSeal seal) => seal is { IsRemoval: true, EndsChapter: true };
-
-    private static int FirstWelcomedChapter(Reader reader, Roster line) => line.ChapterAt(reader.In).Index - ChapterClaims.SeedsOwedTo(line, reader) + 1;
 }

@@ -4,7 +4,7 @@ namespace Hhs.Groups;
 
 /// <summary>Reads the sealed chapters of the line, as far as blocks and seeds have arrived. All that it has read is final.</summary>
 /// <remarks>
-/// It goes back only for two reasons: an owner's takeover has undone blocks, or a later welcome has shown that a chapter had another seed.
+/// It goes back only for an owner's takeover, on its user's word, or if a later welcome has shown that a chapter had another seed.
 /// Until the new line can be read, the device keeps showing the old state. Source: docs/protocol/groups.md#chapters.
 /// </remarks>
 internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader loader, BaseChecker bases)
@@ -17,8 +17,13 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
     /// <summary>True if the device has read all that it has of the present chapter.</summary>
     public bool IsCurrent { get; private set; }
 
-    /// <summary>True if the device can go on only from the newest base.</summary>
-    public bool AwaitsBase => Final is null || loader.MustSkip;
+    /// <summary>True if the line lacks blocks that the device has read, and it may not go back.</summary>
+    public bool IsCutOff { get; private set; }
+
+    public SealerChosen Choice { get; } = new(logs.Diary);
+
+    /// <summary>True if the user has asked for the newest base. It may lack writes of this device's state, which may be false.</summary>
+    public bool AcceptsAnyBase { get; set; }
 
     /// <summary>The present chapter's seed, if <see cref="IsCurrent"/>.</summary>
     public Seed? PresentSeed { get; private set; }
@@ -55,17 +60,13 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
 
     public void Advance()
     {
-        (IsCurrent, PresentSeed) = (false, null);
-        var former = loader.Origin;
-        if (loader.FirstChapter is null && loader.TryLoadNewest() is { } loaded)
-        {
-            Restart(loaded, isRewind: Final is not null);
-            BaseLoaded?.Invoke(loaded, former);
-        }
-        if (Final is null && loader.FirstChapter is not null && loader.TryLoadOrigin() is { } saved) Restart(saved, isRewind: false);
+        (IsCurrent, PresentSeed, IsCutOff) = (false, null, false);
+        if (loader.FirstChapter is null) LoadBase();
+        if (Final is null) LoadOrigin();
         if (Final is null) return;
         if (MustReadAgain() && loader.TryLoadOrigin() is { } origin) Restart(origin, isRewind: true);
         while (Chapter is { } chapter && TryFinish(chapter)) Final.Enter(Roster.Chapters[chapter.Index + 1]);
+        if (IsCurrent) Choice.End();
         if (loader.MustSkip || !IsLockedOut()) return;
         loader.MustSkip = true;
         Advance();
@@ -98,6 +99,40 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
 
     private Roster Roster => logs.Roster;
 
+    private void LoadBase()
+    {
+        var former = loader.Origin;
+        var kept = Chapter is { } chapter && !MayGoBack(chapter) && !AcceptsAnyBase ? Final!.State : null;
+        if (kept is not null && LacksPlace(Chapter!)) return;
+        if (loader.TryLoadNewest(kept) is not { } loaded)
+        {
+            IsCutOff = kept is not null && loader.LacksWritesOf(kept);
+            return;
+        }
+        AcceptsAnyBase = false;
+        Restart(loaded, isRewind: Final is not null);
+        BaseLoaded?.Invoke(loaded, former);
+    }
+
+    // The line may lack the origin's chapter. An owner can then still take over from there, if the line's base never comes.
+    private void LoadOrigin()
+    {
+        if (loader is not { Origin: not null, MustSkip: false } || loader.TryLoadOrigin() is not { } saved) return;
+        At = saved.Place.ChapterId;
+        Restart(saved, isRewind: false);
+    }
+
+    // The sealer alone cannot undo a final write, nor can a stored repair.
+    private bool MayGoBack(Chapter chapter) => Choice.IsMade || Roster.Find(Roster.Term.Id)!.Number >= chapter.End?.Number;
+
+    // Returns true if the line is known to lack the last block that the device has read.
+    private bool LacksPlace(Chapter chapter)
+    {
+        var place = Final!.Place;
+        if (chapter.Last is not { } last) return logs.Chapters.Of(chapter) is var log && log.Tip != place && !log.Reaches(place);
+        return place.Count >= last.Count ? place != last : logs.Chapters.FindComplete(chapter)?.Reaches(place) == false;
+    }
+
     private void Restart(FinalState state, bool isRewind)
     {
         Guesses.Clear();
@@ -108,7 +143,7 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
 
     private bool MustReadAgain()
     {
-        if (loader.FirstChapter is not { } first) return false;
+        if (loader.FirstChapter is not { } first || Choice.AwaitsLine) return false;
         if (Chapter is null) return Roster.Chapters.Skip(first.Index).SkipLast(1).All(chapter => logs.Chapters.FindComplete(chapter) is not null);
         return Guesses.Any(guess => Roster.FindChapter(guess.Key) is { } chapter && seeds.Of(chapter) is { } seed && seed.Entry != guess.Value);
     }
@@ -124,14 +159,20 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
     private bool TryFinish(Chapter chapter)
     {
         MoveAt(chapter);
-        if (chapter.End is not null) KeepPlace(chapter);
+        if (chapter.End is not null || logs.Chapters.HasCopies(chapter)) KeepPlace(chapter);
+        bool lacksPlace = LacksPlace(chapter);
+        if (Choice.AwaitsLine && (chapter.End is null || lacksPlace)) return false;
+        if (lacksPlace && !MayGoBack(chapter))
+        {
+            IsCutOff = true;
+            return false;
+        }
+
         var log = chapter.End is null ? logs.Chapters.Of(chapter) : logs.Chapters.FindComplete(chapter);
         if (log is null || chapter.Format > GroupLimits.Format) return false;
-        if (chapter.Last is { } last && (Final!.Place.Count > last.Count || !log.Reaches(Final.Place)))
+        if (lacksPlace)
         {
-            // The sealer alone cannot undo a final write. The device waits for an owner's repair.
-            if (Roster.Reigns[^1].Number < chapter.End!.Number) return false;
-            Replace(new(chapter.Id, Final.Start), isRewind: true);
+            Replace(new(chapter.Id, Final!.Start), isRewind: true);
             MoveAt(chapter);
         }
 
@@ -141,7 +182,7 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
         bases.Check(chapter, Final!.Start, seed.Key);
         if (seed.Key is { } key) ReadBlocks(log, logs.Chapters.CountOf(chapter), key);
         if (chapter.End is null) (IsCurrent, PresentSeed) = (true, seed);
-        else if (Bookmark.In(logs.Diary)?.Place.ChapterId == chapter.Id) logs.Diary.Remove(Note.ReadUpTo);
+        if (Bookmark.In(logs.Diary)?.Place.ChapterId == chapter.Id) logs.Diary.Remove(Note.ReadUpTo);
         return chapter.End is not null;
     }
 

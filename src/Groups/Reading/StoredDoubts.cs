@@ -14,6 +14,7 @@ internal sealed class StoredDoubts
         var reader = new FieldReader(stored.ToArray());
         foreach (var set in new[] { Doubted, Gone }) set.UnionWith(reader.List(() => new Suspect(reader.KeyId(), reader.Flag())));
         Strikes.UnionWith(reader.List(() => new SealDetail.Struck(reader.KeyId(), reader.KeyId())));
+        foreach (var (person, seal) in reader.List(() => (reader.KeyId(), reader.Hash()))) SoleCauses[person] = seal;
     }
 
     public bool Exists => _diary.Has(Note.Suspects);
@@ -27,6 +28,9 @@ internal sealed class StoredDoubts
     /// <summary>The strikes that the line may lack. They never expire, because the card of a struck device does not either.</summary>
     public HashSet<SealDetail.Struck> Strikes { get; } = [];
 
+    /// <summary>The owners who are doubted only because of one <c>take</c> on another branch, with its seal.</summary>
+    public Dictionary<KeyId, ContentHash> SoleCauses { get; } = [];
+
     public (int, int, int) Counts => (Doubted.Count, Gone.Count, Strikes.Count);
 
     public void Save()
@@ -34,6 +38,7 @@ internal sealed class StoredDoubts
         var writer = new FieldWriter();
         foreach (var set in new[] { Doubted, Gone }) writer.List(set, suspect => writer.KeyId(suspect.Key).Flag(suspect.AsOwner));
         writer.List(Strikes, strike => writer.KeyId(strike.Person).KeyId(strike.Device));
+        writer.List(SoleCauses, cause => writer.KeyId(cause.Key).Hash(cause.Value));
 
         // A note must fit into one record. The first part has the key of zeros.
         foreach (var (key, _) in _diary.All(Note.Suspects)) _diary.Remove(Note.Suspects, key);

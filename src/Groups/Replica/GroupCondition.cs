@@ -39,14 +39,8 @@ internal sealed record GroupCondition
     /// <summary>True if the sealer seals nothing for now, because it may have been restored.</summary>
     public bool IsSealerWaiting { get; init; }
 
-    /// <summary>True if the sealer has contradicted itself. It then seals nothing until an owner's device has repaired the group.</summary>
-    public bool HasFork { get; init; }
-
-    /// <inheritdoc cref="TakeoverWriter.WithholdsRepair"/>
-    public bool WithholdsRepair { get; init; }
-
-    /// <summary>True if this owner's device has declined a takeover that would lose final writes for good.</summary>
-    public bool IsAhead { get; init; }
+    /// <inheritdoc cref="Apartness.IsApart"/>
+    public bool IsApart { get; init; }
 
     public SealerLag SealerLag { get; init; }
 
@@ -104,9 +98,7 @@ internal sealed record GroupCondition
             Requests = parts.Wishes.Count + (parts.Forget.IsUnderWay ? 1 : 0),
             IsSealerConnected = parts.Own.IsSealer || sync.Peers.Any(peer => peer.Known is not null && sync.Access.IsSealer(peer)),
             IsSealerWaiting = parts.Wait.IsWaiting || parts.Wait.WasToldOfWait,
-            HasFork = parts.Logs.Forks.Open.Count > 0,
-            WithholdsRepair = parts.Takeovers.WithholdsRepair,
-            IsAhead = parts.DroppedWrites.DeclinedTerm is not null,
+            IsApart = parts.Apartness.IsApart,
             SealerLag = sync.Peers.FirstOrDefault(sync.Access.IsSealer) is { IsHeard: true } sealer ? LagOf(sealer, parts) : SealerLag.None,
             AwaitsPin = parts.Joining.AwaitsPin,
             IsAdmissionUndone = parts.Loader.Origin is not null && parts.Own.Device is null,
@@ -124,7 +116,7 @@ internal sealed record GroupCondition
     private static SealerLag LagOf(GroupPeer sealer, GroupParts parts)
     {
         var (roster, theirs) = (parts.Logs.Roster, sealer.Known!);
-        if (!roster.Has(theirs.Head)) return sealer.Considered?.Head == theirs.Head ? SealerLag.OtherLine : SealerLag.None;
+        if (!roster.Has(theirs.Head)) return sealer.Considered == theirs.Head ? SealerLag.OtherLine : SealerLag.None;
         if (theirs.Head != roster.Head.Id) return SealerLag.Behind;
         if (!parts.Own.IsIn || theirs.Next is not { } place || roster.FindChapter(place.ChapterId) is not { } chapter) return SealerLag.None;
         if (chapter.Index < parts.Holdings.First.Index) return SealerLag.LacksChapters;

@@ -9,7 +9,7 @@ internal sealed class GroupParts
         Own = new(logs, environment);
         Secrets = new(logs, Own);
         Seeds = new(logs, Secrets, environment);
-        Loader = new(logs, Own, Seeds);
+        Loader = new(logs, Seeds);
         Bases = new(logs, Loader);
         Reader = new(logs, Seeds, Loader, Bases);
         Doubts = new(logs, Own);
@@ -25,10 +25,8 @@ internal sealed class GroupParts
         Duties = new(logs, Own, Seeds, Reader, Welcomer, BaseWriter, environment);
         Wait = new(logs, Own, environment);
         Sealer = new(logs, Own, environment);
-        Absence = new(logs, Own, environment);
-        DroppedWrites = new(logs, Own, Reader, environment);
-        var lines = new LineChooser(logs, Own, Doubts, Joining, DroppedWrites, Absence);
-        Takeovers = new(logs, Own, Reader, lines, DroppedWrites, Absence, environment);
+        Lines = new(logs, Own, Doubts, new(logs, Own, Doubts), Joining, Sealer);
+        Takeovers = new(logs, Reader, Lines, environment);
 
         Holdings = new(logs, Own, Loader);
         ActiveDevices = new(logs);
@@ -36,7 +34,8 @@ internal sealed class GroupParts
         NamedAttachments = new(logs, Holdings, ActiveDevices, environment);
         AttachmentSync = new(logs, Own, Reader, Outbox, SeenAttachments, NamedAttachments, environment);
         Proofs = new(logs, Own, Joining);
-        Sync = new(logs, Own, Proofs, Holdings, lines, AttachmentSync, ActiveDevices, Wait, environment);
+        Sync = new(logs, Own, Proofs, Holdings, Lines, AttachmentSync, ActiveDevices, Wait, environment);
+        Apartness = new(logs, Own, Reader, Loader, Holdings, Lines, Sync);
         Push = new(logs, Own, Holdings, Sync, Sealer, environment);
         Renewal = new(logs, Own, Reader, Loader, BaseWriter, environment);
         Forget = new(logs, Own, Reader, Outbox, BaseWriter);
@@ -83,9 +82,7 @@ internal sealed class GroupParts
 
     public GroupSealer Sealer { get; }
 
-    public Absence Absence { get; }
-
-    public DroppedWrites DroppedWrites { get; }
+    public LineChooser Lines { get; }
 
     public TakeoverWriter Takeovers { get; }
 
@@ -102,6 +99,8 @@ internal sealed class GroupParts
     public OwnProofs Proofs { get; }
 
     public GroupSync Sync { get; }
+
+    public Apartness Apartness { get; }
 
     public GroupPush Push { get; }
 

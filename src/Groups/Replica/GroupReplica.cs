@@ -116,15 +116,15 @@ internal sealed class GroupReplica : IOutbox
             AdvanceSync();
             return;
         }
-        Parts.Absence.Advance(Sync.IsLevelWithSealer);
         Parts.Wait.Advance(Sync.Peers.Where(Sync.HasShownLine).SelectMany(peer => peer.Keys), hasPeers: Sync.Peers.Count > 0);
         for (long version = -1; version != Parts.Logs.Version;)
         {
             version = Parts.Logs.Version;
+            Parts.Apartness.Advance();
             Parts.Logs.CheckRequests();
             Parts.Wishes.Advance();
             Parts.Joining.Advance();
-            if (Own.IsSealer && !Parts.Wait.IsWaiting && !Sync.AwaitsOwnSeals) Parts.Sealer.Run(() => Sync.HasOwnerOnOtherLine || Sync.SealsAlone);
+            if (Own.IsSealer && !Parts.Wait.IsWaiting && !Sync.AwaitsOwnSeals) Parts.Sealer.Run();
             Parts.Forget.Check();
             if (Read()) Write();
         }
@@ -167,7 +167,7 @@ internal sealed class GroupReplica : IOutbox
 
         // A sealed admission needs this device's welcome, so an app must not close before that seal.
         bool awaitsSeal = (Parts.Wishes.Count > 0 || Parts.Forget.IsUnderWay)
-            && Condition is { IsSealerConnected: true, IsSealerWaiting: false, HasFork: false };
+            && Condition is { IsSealerConnected: true, IsSealerWaiting: false, IsApart: false };
         return hasUnsent || awaitsSeal ? progress with { Untaken = 1 } : progress;
     }
 
@@ -201,11 +201,6 @@ internal sealed class GroupReplica : IOutbox
         var reader = Parts.Reader;
         Parts.Undone.BeforeReading();
         reader.Advance();
-        if (!Parts.Loader.MustSkip && Parts.Takeovers.NeedsBase)
-        {
-            Parts.Loader.MustSkip = true;
-            reader.Advance();
-        }
         Parts.Undone.AfterReading(_environment.Random);
         Parts.PendingWrites.Advance(reader);
         Parts.Outbox.GiveUpHopeless(reader.IsCurrent ? reader.Final : null);
@@ -215,19 +210,17 @@ internal sealed class GroupReplica : IOutbox
 
     private void Write()
     {
-        Parts.Takeovers.Repair(Sync.AwaitsOtherLine, Sync.Branches());
         Parts.Duties.CloseExposedLinks();
         Writing?.Invoke();
+        if (Parts.Apartness.IsApart || Parts.Reader.Choice.AwaitsLine) return;
+        Parts.Duties.EndSharedChapter(Parts.Doubts);
         if (!Own.IsIn || Roster.Present.Format > GroupLimits.Format || Parts.Doubts.HoldsBack || !Sync.HasSyncedRoster) return;
 
-        // A repair has just begun a new chapter, which the next round reads first.
-        if (Parts.Reader.IsCurrent && Parts.Reader.Chapter != Roster.Present) return;
         // A base with "now" comes first, because it makes any other needless.
         bool isLevel = Sync.IsLevelWithSealer;
         Parts.Forget.Run(isLevel);
         Parts.Duties.Run(hasWrites: Parts.Outbox.Count > 0 || Parts.Forget.IsUnderWay, isLevel);
-        bool mayRenew = isLevel && !Sync.SealsAlone;
-        if (mayRenew && (Parts.Outbox.Count == 0 || Sync.IsRelayFull)) Parts.Renewal.Run(Sync.IsRelayFull);
+        if (isLevel && (Parts.Outbox.Count == 0 || Sync.IsRelayFull)) Parts.Renewal.Run(Sync.IsRelayFull);
         if (Parts.Reader.PresentSeed?.Key is { } key && !Parts.Doubts.HoldsBack) Parts.PendingWrites.Send(Parts.Reader.Final!, key);
     }
 

@@ -94,19 +94,14 @@ internal sealed class MemberActions(GroupParts parts, GroupEnvironment environme
     {
         if (Roster.Bases is not [.., var newest] || newest.Id == parts.Loader.Origin?.Seal || newest.Number < parts.Loader.FirstChapter?.Start)
             return Wish.Done(Ruling.No("no manager has published other items yet: try again when one has been online"));
-        parts.Loader.MustSkip = true;
+        (parts.Loader.MustSkip, parts.Reader.AcceptsAnyBase) = (true, true);
         return Wish.Done();
     }
 
     public Wish TakeOver(SecretKey phrase, KeyId sealer) => Wish.Done(parts.Takeovers.TakeOver(phrase, sealer, parts.Sync.HighestTerm));
 
-    /// <summary>Gives up the final writes for which this device has declined a takeover.</summary>
-    public Wish FollowDeclinedTakeover()
-    {
-        parts.DroppedWrites.GiveUp();
-        parts.Sync.AskAgain();
-        return Wish.Done();
-    }
+    /// <inheritdoc cref="Apartness.FollowSealer"/>
+    public Wish FollowSealer() => Wish.Done(parts.Apartness.FollowSealer());
 
     /// <inheritdoc cref="Doubts.End"/>
     public Wish EndDoubts(IEnumerable<string> seen)

@@ -23,14 +23,14 @@ internal static class TakeoverRules
     }
 
     /// <summary>Returns true if the author has the right to such a takeover at the end of a line.</summary>
-    public static bool MayWrite(Roster roster, KeyId author, Takeover takeover)
+    private static bool MayWrite(Roster roster, KeyId author, Takeover takeover)
     {
         if (!takeover.IsRepair) return roster.RightOf(author) == Right.Own;
         return roster.PowerOf(author) == Right.Own && takeover.Sealer == roster.Sealer;
     }
 
     /// <summary>Returns true if a fork is the present sealer's, and lies after the line's latest takeover. So each fork serves one repair.</summary>
-    public static bool IsOpen(Roster roster, Fork fork)
+    private static bool IsOpen(Roster roster, Fork fork)
     {
         var reign = roster.Reigns[^1];
         if (fork.One.Author != roster.Sealer) return false;

@@ -1,135 +1,127 @@
 namespace Hhs.Groups;
 
-/// <summary>Valid seals that leave the node's line. They are held in memory until the node has decided whether to follow them.</summary>
-/// <param name="start">The common part of both lines. It becomes the other line.</param>
-internal sealed class SideLine(Roster start)
+/// <summary>Decides which line of the roster this node follows. By itself, it goes back only for an owner's takeover by phrase.</summary>
+/// <remarks><see cref="Apartness"/> goes back on the user's word. Source: docs/protocol/groups.md#takeovers.</remarks>
+internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, CountedOwners owners, Joining joining, GroupSealer sealer)
 {
-    public Roster Roster => start;
-
-    public List<(Block Block, JudgedSeal JudgedSeal)> Path { get; } = [];
-
-    public long Bytes { get; private set; }
-
-    /// <summary>True once the node has decided against the line, and keeps it only to download no seal twice.</summary>
-    public bool IsKept { get; set; }
-
-    /// <summary>Returns true if this line reaches a seal, and still branches off the given one.</summary>
-    public bool Connects(Roster own, ContentHash seal) => start.Has(seal) && own.Has(start.Line[^(Path.Count + 1)].Id);
-
-    /// <summary>Returns the reason if the block is not this line's next.</summary>
-    public Reject? TryAdd(Block block)
-    {
-        var ruling = RosterJudge.JudgeBlock(start, block);
-        if (ruling.JudgedSeal is not { } decision) return ruling.Why;
-        if (!block.IsSigned) return GroupLogs.BadSignature;
-        start.Apply(decision);
-        Path.Add((block, decision));
-        Bytes += block.Bytes.Length;
-        return null;
-    }
-}
-
-/// <summary>The end of a branch: its line, and the last seal of that line's present chapter.</summary>
-internal sealed record Branch(SideLine Line, ChapterPlace Last);
-
-/// <summary>Decides which line of the roster this node follows. It goes back only for an owner's takeover. Source: docs/protocol/groups.md#takeovers.</summary>
-internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Joining joining, DroppedWrites dropped, Absence absence)
-{
-    /// <summary>Adds the line's next block. Returns the reason if it is invalid, or is a takeover that this node does not follow.</summary>
-    public Reject? TryExtend(Block block)
+    /// <summary>Adds the line's next block. Returns the reason if it is invalid, or if this node does not follow it.</summary>
+    /// <param name="block">The block.</param>
+    /// <param name="isOfSealer">True if the sealer's line is known to have it.</param>
+    public Reject? TryExtend(Block block, bool isOfSealer)
     {
         var ruling = RosterJudge.JudgeBlock(Roster, block);
         if (ruling.JudgedSeal is not { } decision) return ruling.Why;
-        if (block.Seal.Body is Takeover && !Trusts(block.Seal)) return Ruling.No("this device doubts the owner of the takeover");
+        if (block.Seal.Body is Takeover && owners.IsBarred(block.Seal.Author, Roster)) return Ruling.No("this device doubts the owner of the takeover");
+        if (!isOfSealer && NeedsSealer(block)) return Ruling.No("only the sealer's line decides about this seal");
         if (!block.IsSigned) return GroupLogs.BadSignature;
+        if ((own.IsSealer || !isOfSealer) && WhyNotEnd((LineSeal)block.Seal.Body) is { } why) return why;
         logs.Extend(block, decision);
         return null;
     }
 
-    /// <summary>Returns true if a line with this takeover is worth downloading from a stranger.</summary>
-    public bool MayFollow(GroupEntry? takeover) => !joining.Accepts(Roster)
-        || (takeover is { Body: Takeover } && !Roster.Has(takeover.Id) && !HasLost(takeover) && Trusts(takeover) && takeover.IsSigned);
-
-    /// <summary>Follows another line if one of its takeovers wins. Otherwise it keeps the proof of a fork, and asks for the line's removals.</summary>
-    /// <param name="side">The other line.</param>
-    /// <param name="chapterSeal">A seal of that line's present chapter, or null.</param>
-    public void Consider(SideLine side, GroupEntry? chapterSeal)
+    /// <summary>Returns true if a stranger's line is worth downloading.</summary>
+    /// <param name="first">Its first block that this node has not taken.</param>
+    /// <param name="takeover">Its latest takeover, or null.</param>
+    public bool MayFollow(Block first, GroupEntry? takeover)
     {
-        // The node may have changed to that line during its download.
-        foreach (var (block, _) in side.Path.Where(step => step.Block.Seal.Body is RosterSeal seal && seal.After == Roster.Head.Id)) TryExtend(block);
-        var path = side.Path.SkipWhile(step => Roster.Has(step.Block.Id)).ToList();
-        if (path.Count == 0 || !Roster.Has(((LineSeal)path[0].Block.Seal.Body).After)) return;
-        int common = path[0].JudgedSeal.Number - 1;
+        if (!joining.Accepts(Roster) || IsNextRepair(first)) return true;
+        if (takeover is null || !Outbids(takeover) || !takeover.IsSigned) return false;
+
+        // This line may lack an heir. Her line then parts from it by a seal of the present sealer, and a former owner is no heir.
+        bool mayBeHeir = first.Seal.Author == Roster.Sealer && first.Seal.IsSigned && Roster.FindMember(takeover.Author)?.TakenAt is null or < 0;
+        return mayBeHeir || owners.Counts(takeover.Author, Roster);
+    }
+
+    /// <summary>Follows another line as far as it extends this one, or if one of its takeovers wins. Otherwise it heeds the line's removals.</summary>
+    /// <param name="side">The other line.</param>
+    /// <param name="isOfSealer">True if it is the sealer's.</param>
+    public void Consider(SideLine side, bool isOfSealer)
+    {
+        ExtendAlong(side, isOfSealer);
+        var path = PathTo(side);
+        if (path.Count == 0) return;
         bool isPinned = !joining.Accepts(Roster) && joining.Accepts(side.Roster);
-        int winner = isPinned ? path.Count - 1 : path.FindLastIndex(step => Wins(step.Block, side.Roster, chapterSeal));
-        if (winner >= 0 && !dropped.Declines(side.Roster))
+        int winner = isPinned ? path.Count - 1 : path.FindLastIndex(step => Outbids(step.Block.Seal) && owners.Counts(step.Block.Seal.Author, side.Roster));
+        if (winner < 0)
         {
-            var (hasReadNothing, left, own) = (joining.AwaitsPin, Roster, Roster.Line.Skip(common + 1).ToArray());
-            Follow(path, winner, isExtension: common == Roster.Head.Number);
-            if (isPinned && hasReadNothing) doubts.OnPinReached(left, own);
+            Decline(side.Roster, path);
             return;
         }
-        if (common < Roster.Head.Number) logs.Forks.Compare(path[0].Block.Seal, logs.RosterLog.BlockAt(common + 1).Seal);
-        if (common < Roster.Head.Number && IsBetterBranch(side.Roster)) logs.Switch(path);
-        else Decline(side.Roster, path);
+        var (hasReadNothing, left, own) = (joining.AwaitsPin, Roster, Roster.Line.Skip(path[0].JudgedSeal.Number).ToArray());
+        Follow(path[..(winner + 1)]);
+        ExtendAlong(side, isOfSealer);
+        if (isPinned && hasReadNothing) doubts.OnPinReached(left, own);
+    }
+
+    /// <summary>Returns the reason why this node must not change to the sealer's line, or null.</summary>
+    public Reject? WhyNotChoose(Roster other)
+    {
+        if (!joining.Accepts(other)) return Ruling.No("the sealer's history lacks this device's invitation: ask for a new one");
+        return owners.AllCountOn(other) ? null : Ruling.No("the sealer's history has an owner whom this device has seen removed, or does not know");
+    }
+
+    /// <summary>Changes to the sealer's line, which may be a beginning of this one.</summary>
+    public void Choose(SideLine side)
+    {
+        var path = PathTo(side);
+        int parted = path is [var first, ..] ? first.JudgedSeal.Number : side.Roster.Line.Count;
+        if (Roster.Line.ElementAtOrDefault(parted) is { } left) logs.Diary.Put(Note.LeftSeal, default, left.Id.ToBytes());
+        if (path.Count > 0) Follow(path);
+
+        // A stored record replaces those with higher numbers, so the last common seal cuts the others off.
+        else if (parted <= Roster.Head.Number) logs.Switch([(logs.RosterLog.BlockAt(parted - 1), side.Roster.Head)]);
     }
 
     private Roster Roster => logs.Roster;
 
-    private void Decline(Roster other, List<(Block Block, JudgedSeal JudgedSeal)> path)
+    // The steps that only the other line has. There are none if this node has changed its line since their download.
+    private List<(Block Block, JudgedSeal JudgedSeal)> PathTo(SideLine side)
     {
-        path.ForEach(step => logs.Requests.AddDeclined(step.Block.Request));
-        if (path[0].Block.Seal.Body is RosterSeal first && first.Number > Roster.Reigns[^1].Number && first.Number <= Roster.Head.Number)
-            doubts.OnOtherBranch(other, first.Number);
+        var path = side.Path.SkipWhile(step => Roster.Has(step.Block.Id)).ToList();
+        return path is [var first, ..] && Roster.Has(((LineSeal)first.Block.Seal.Body).After) ? path : [];
     }
 
-    private void Follow(List<(Block Block, JudgedSeal JudgedSeal)> path, int winner, bool isExtension)
+    private void ExtendAlong(SideLine side, bool isOfSealer)
     {
-        if (isExtension) path[..(winner + 1)].ForEach(step => logs.Extend(step.Block, step.JudgedSeal));
-        else logs.Switch(path[..(winner + 1)]);
-        foreach (var (block, _) in path.Skip(winner + 1))
+        foreach (var (block, seal) in side.Path.Where(step => ((LineSeal)step.Block.Seal.Body).After == Roster.Head.Id))
         {
-            if (TryExtend(block) is not null) return;
+            bool isSealedRepair = block.Seal.Body is Takeover { IsRepair: true } && side.Roster.Line.Skip(seal.Number).Any(later => !IsRepair(later));
+            TryExtend(block, isOfSealer || isSealedRepair);
         }
     }
 
-    private bool Wins(Block block, Roster other, GroupEntry? chapterSeal)
+    private void Follow(List<(Block Block, JudgedSeal JudgedSeal)> path)
     {
-        if (block.Seal.Body is not Takeover takeover || !Trusts(block.Seal)) return false;
-        var (term, termId) = Roster.Term;
-        if (!takeover.IsRepair) return takeover.Term > term || (takeover.Term == term && block.Id < termId);
-
-        var (own, before) = (Roster.Reigns[^1], other.Reigns.Last(reign => reign.Number < takeover.Number));
-        if (before.Id == own.Id) return true;
-
-        // Of two repairs of one reign, the sealer chooses one by sealing after it.
-        bool isRival = own.Detail is SealDetail.Reign { IsRepair: true } && Roster.Reigns[^2].Id == before.Id;
-        bool isOwnSealed = own != Roster.Head || logs.Chapters.Of(Roster.Present).Count > 0;
-        return isRival && !isOwnSealed && IsSealed(other, takeover.Number, chapterSeal);
+        if (path[0].JudgedSeal.Number > Roster.Head.Number) path.ForEach(step => logs.Extend(step.Block, step.JudgedSeal));
+        else logs.Switch(path);
     }
 
-    // Terms only rise along a line, so no earlier takeover of that line can win either.
-    private bool HasLost(GroupEntry entry) => entry.Body is Takeover shown
-        && (shown.Term < Roster.Term.Number || (shown.Term == Roster.Term.Number && !shown.IsRepair && Roster.Term.Id < entry.Id));
-
-    // An owner's device may repair from either branch. The sealer's clock alone must not make it leave a state that is up to date.
-    private bool IsBetterBranch(Roster other)
+    private void Decline(Roster other, List<(Block Block, JudgedSeal JudgedSeal)> path)
     {
-        bool hasForgotten = other.ForgottenAt is { } now && !Roster.Has(now.Id) && Roster.PowerOf(now.Author) == Right.Own && !doubts.Suspects(now.Author);
-        return (hasForgotten || absence.MayLackWrites) && dropped.AreOnlyIn(other);
+        path.ForEach(step => logs.Requests.AddDeclined(step.Block.Request));
+        if (path[0].Block.Seal.Body is RosterSeal first && first.Number > Roster.Reigns[^1].Number) doubts.OnOtherBranch(other, first.Number);
     }
 
-    private static bool IsSealed(Roster line, int takeover, GroupEntry? chapterSeal)
+    // Terms only rise along a line, so if its latest takeover loses, all earlier ones do.
+    private bool Outbids(GroupEntry seal) => seal.Body is Takeover { IsRepair: false, Term: var term }
+        && (term > Roster.Term.Number || (term == Roster.Term.Number && seal.Id < Roster.Term.Id));
+
+    // A stolen device could write a repair at any time after a fork. And a peer that is still apart must not draw this node back.
+    private bool NeedsSealer(Block block) =>
+        block.Seal.Body is Takeover { IsRepair: true } || (logs.Diary.Find(Note.LeftSeal) is { } left && ContentHash.FromDigest(left.Span) == block.Id);
+
+    // A longer branch can look like the rest of this one. Only the sealer knows when its own blocks were sealed.
+    private Reject? WhyNotEnd(LineSeal seal)
     {
-        // A further repair counts, because its fork consists of seals that the sealer has made after this takeover.
-        if (line.Line.ElementAtOrDefault(takeover + 1) is { } next) return next.Detail is not SealDetail.Reign { IsRepair: false };
-        return chapterSeal is { Body: ChapterSeal seal } && seal.After.ChapterId == line.Head.Id && chapterSeal.Author == line.Sealer && chapterSeal.IsSigned;
+        var tip = logs.Chapters.Of(Roster.Present).Tip;
+        if (seal.Ending is not { } last || last == tip || seal is Takeover { IsRepair: false }) return null;
+        if (last.Count <= tip.Count) return Ruling.No("the seal cuts off blocks that this node has");
+        return own.IsSealer && sealer.HasSealedAfter(seal.Time) ? NeedsBlocks : null;
     }
 
-    // The author must still be an owner in this node's newest roster. Otherwise a former owner could go back to a seal before her removal.
-    private bool Trusts(GroupEntry takeover) =>
-        TakeoverRules.MayWrite(Roster, takeover.Author, (Takeover)takeover.Body) && !doubts.Suspects(takeover.Author) && !SealsRemovalOf(takeover.Author);
+    private bool IsNextRepair(Block block) => RosterJudge.JudgeBlock(Roster, block).JudgedSeal is { } seal && IsRepair(seal) && block.IsSigned;
 
-    private bool SealsRemovalOf(KeyId author) =>
-        own.IsSealer && logs.Forks.Open.Count == 0 && logs.Requests.Removals.Any(removal => RemovalRules.SubjectsOf(Roster, removal).Contains(author));
+    private static bool IsRepair(JudgedSeal seal) => seal.Detail is SealDetail.Reign { IsRepair: true };
+
+    public static readonly Reject NeedsBlocks = Ruling.No("the seal is older than a block of its chapter, so it needs the blocks up to its last");
 }

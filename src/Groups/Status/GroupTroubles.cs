@@ -23,8 +23,7 @@ internal static class GroupTroubles
     public static string DescribeSealer(GroupReplica replica)
     {
         var (condition, sealer) = (replica.Condition, $"the sealer {replica.Roster.Sealer}");
-        if (condition.HasFork) return $"{sealer}, which has contradicted itself and pauses until an owner's device is online";
-        if (condition.SealerLag == SealerLag.OtherLine) return $"{sealer}, which follows another history of the group";
+        if (condition.IsApart || condition.SealerLag == SealerLag.OtherLine) return $"{sealer}, which follows another history of the group";
         if (condition is { IsSealerWaiting: true, IsSealerConnected: true }) return $"{sealer}, which waits for the members' devices after a restore or crash";
         return condition.IsSealerConnected ? sealer : $"{sealer}, which is not connected";
     }
@@ -47,7 +46,7 @@ internal static class GroupTroubles
         }
         string? lag = condition.SealerLag switch
         {
-            _ when condition.HasFork || condition.IsAhead => null,
+            _ when condition.IsApart => null,
             SealerLag.Behind when isWaiting && !condition.IsSealerWaiting => "The sealer lacks changes that were final, and is getting them back.",
             SealerLag.LacksChapters => "The sealer lacks older changes that this device cannot supply. The group waits until a manager is online.",
             SealerLag.OtherLine => "The sealer follows another history of the group. If that lasts, an owner must take the group over with another sealer.",
@@ -58,10 +57,12 @@ internal static class GroupTroubles
 
     private static IEnumerable<GroupTrouble> TakeoverTroublesOf(GroupReplica replica, GroupCondition condition)
     {
-        if (condition.IsAhead)
+        if (condition.IsApart)
         {
-            yield return new(GroupTroubleKind.Ahead, "An owner has gone on from a device that lacks final writes, which only an owner can bring back. "
-                + "Take the group over on this device to keep them, or reload with 'lose' to give them up.");
+            string undone = replica.Parts.Apartness.SealsOfSealer is > 0 and var seals ? $", and {seals} entries of the group's history" : "";
+            yield return new(GroupTroubleKind.Apart, "The sealer has gone on without changes that were final on this device, as after a restore. "
+                + "Your writes are kept. Reload with 'lose' to follow the sealer: the undone items then go to your review. "
+                + $"Or an owner takes the group over on this device, which undoes the others' writes since then{undone}.");
         }
         if (condition.AwaitsPin)
             yield return new(GroupTroubleKind.Behind, "No peer has sent the group as your other devices know it. If that lasts, ask for a new invitation.");
@@ -82,13 +83,6 @@ internal static class GroupTroubles
 
     private static IEnumerable<GroupTrouble> TroublesOf(GroupCondition condition)
     {
-        if (condition.WithholdsRepair)
-        {
-            yield return new(GroupTroubleKind.Paused, "The sealer has contradicted itself. This device was away for thirty days, so its repair could lose "
-                + "others' writes for good. Wait for another owner, or take the group over on a device that has stayed up to date.");
-        }
-        if (condition is { HasFork: true, WithholdsRepair: false, IsAhead: false })
-            yield return new(GroupTroubleKind.Paused, "The sealer has contradicted itself. The group pauses until an owner is online. Your writes are kept.");
         if (condition.Doubted.Count > 0)
         {
             string text = $"A removal was undone or overtaken, so this device distrusts {GroupPast.Join(condition.Doubted)}.";

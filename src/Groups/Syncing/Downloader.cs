@@ -9,7 +9,8 @@ namespace Hhs.Groups;
 /// only for <see cref="Patience"/>. A stranger is asked only for a roster that no trusted peer has, or for this sealer's lost blocks, and holds up nobody.
 /// </remarks>
 internal sealed class Downloader(
-    GroupLogs logs, OwnKeys own, LineChooser lines, Holdings holdings, PeerAccess access, RelayRoom room, GroupEnvironment environment)
+    GroupLogs logs, OwnKeys own, LineChooser lines, BranchComparer branches, Holdings holdings, PeerAccess access, RelayRoom room,
+    GroupEnvironment environment)
 {
     private readonly Dictionary<ContentHash, (PeerId Peer, TimeSpan At)> _refills = [];   // The peer that fills a chapter's new copy, and its last delivery.
     private (ChapterPlace? Place, TimeSpan Until) _awaited;   // How far peers have delivered a dropped chapter, and the end of the wait for more.
@@ -47,7 +48,8 @@ internal sealed class Downloader(
     {
         if (peer is not { IsIgnored: false, Status.Progress: (var head, { } place) }) return false;
         if (!Roster.Has(head)) return !HasOtherLine(peer);
-        return place.ChapterId != Roster.Present.Id || place.Count <= logs.Chapters.CountOf(Roster.Present) || peer.Failed.Contains(place.ChapterId);
+        return place.ChapterId != Roster.Present.Id || place.Count <= logs.Chapters.CountOf(Roster.Present)
+            || peer.Failed.Contains(place.ChapterId) || branches.FindRefused(peer) is not null;
     }
 
     /// <summary>Returns true if a peer that is not trusted has blocks of the next chapter, which this node has sealed and lost.</summary>
@@ -66,11 +68,12 @@ internal sealed class Downloader(
         if (asked is not null) peer.Asked = null;
         if (!room.MayDownloadFrom(peer)) return;
         var (version, bytes) = (logs.Version, (peer.Side?.Bytes ?? 0) + blocks.Items.Sum(block => block.Bytes.Length));
-        if (asked is GetRoster) TakeRoster(peer, blocks.Items, RoomForLineOf(peer, peers));
+        if (asked is GetRoster) TakeRoster(peer, blocks.Items, RoomForLineOf(peer, peers), isOfSealer: peer == access.SealerAmong(peers));
 
         // The blocks may depend on roster seals that the peer has got since the request. This node then fetches those, and asks again.
         else if (!TakeChapter(peer, blocks) && asked is GetChapter request && !HasOtherLine(peer)) Fail(peer, request.Chapter);
         if (logs.Version != version) room.OnStored(bytes);
+        else if (asked is GetChapter && AwaitsEnding(peer)) peer.Ending = (peer.Ending.Last, HasFailed: true);
     }
 
     public void Take(GroupPeer peer, Piece piece)
@@ -90,6 +93,7 @@ internal sealed class Downloader(
     private GroupMessage? RequestFor(GroupPeer peer, Chapter next, IEnumerable<Request.Base> wanted)
     {
         if (peer.Known is null) return null;
+        if (AwaitsEnding(peer) && room.MayDownloadFrom(peer)) return new GetChapter(Roster.Present.Id, logs.Chapters.CountOf(Roster.Present));
         if (HasOtherLine(peer) && room.MayDownloadFrom(peer)) return new GetRoster(KnownSeals(peer.Side?.Roster ?? Roster, peer.SkippedTo));
         if (peer.Known.Next is null) return null;
         if (!access.IsTrusted(peer)) return HasLostBlocks(peer) && room.MayDownloadFrom(peer) ? new GetChapter(next.Id, logs.Chapters.CountOf(next)) : null;
@@ -106,16 +110,18 @@ internal sealed class Downloader(
             && (isTrusted || other.Known!.Head == peer.Known!.Head) && !access.IsSealer(peer) && !environment.HasCome(at + Patience));
     }
 
-    public bool HasOtherLine(GroupPeer peer) => !Roster.Has(peer.Known!.Head) && peer.Considered != LineOf(peer);
+    public bool HasOtherLine(GroupPeer peer) => !Roster.Has(peer.Known!.Head) && peer.Considered != peer.Known.Head;
 
-    // A chapter seal can decide for a line only if that ends with a takeover.
-    private static (ContentHash, bool) LineOf(GroupPeer peer) =>
-        (peer.Known!.Head, peer.Status!.ChapterSeal is not null && peer.Status.HeadSeal?.Body is Takeover);
+    private bool AwaitsEnding(GroupPeer peer) =>
+        peer.Ending is ({ } last, HasFailed: false) && last.ChapterId == Roster.Present.Id && last.Count > logs.Chapters.CountOf(Roster.Present);
 
     private bool HasMoreOf(GroupPeer peer, Chapter chapter)
     {
         if (peer.Known?.Next is not { } place || peer.Failed.Contains(chapter.Id) || peer.Status!.FirstChapter > chapter.Start) return false;
         if (place.ChapterId != chapter.Id) return HasWhole(peer, chapter);
+
+        // The blocks of another branch would fail again and again, and use up the budget that this node needs once it follows them.
+        if (chapter.End is null && (branches.Contradicts(peer) || branches.FindRefused(peer) is not null)) return false;
         return !logs.Chapters.HasBranches(chapter) && Math.Min(place.Count, chapter.Last?.Count ?? int.MaxValue) > logs.Chapters.CountOf(chapter);
     }
 
@@ -162,32 +168,35 @@ internal sealed class Downloader(
         (bool, Right) StandingOf(GroupPeer each) => (access.IsTrusted(each), access.RightOf(each));
     }
 
-    private void TakeRoster(GroupPeer peer, Block[] blocks, long sideBytesMax)
+    private void TakeRoster(GroupPeer peer, Block[] blocks, long sideBytesMax, bool isOfSealer)
     {
         var before = (Roster.Head, peer.Side?.Roster.Head, peer.SkippedTo);
-        bool isValid = blocks.Length > 0 && Array.TrueForAll(blocks, block => TryTakeRosterBlock(peer, block, sideBytesMax));
+        bool isValid = blocks.Length > 0 && Array.TrueForAll(blocks, block => TryTakeRosterBlock(peer, block, sideBytesMax, isOfSealer));
+        if (AwaitsEnding(peer)) return;
         bool hasAdvanced = isValid && before != (Roster.Head, peer.Side?.Roster.Head, peer.SkippedTo);
         bool hasMore = hasAdvanced && peer.Side?.Roster.Has(peer.Known!.Head) != true;
 
         // A full relay may get no further answer, so it decides by the part that it has.
-        if (peer.Side is { } side && (!hasMore || !room.MayDownloadFrom(peer))) lines.Consider(side, peer.Status!.ChapterSeal);
-        if (!hasMore) EndRoster(peer, hasAdvanced);
+        if (peer.Side is { } side && (!hasMore || !room.MayDownloadFrom(peer))) lines.Consider(side, isOfSealer);
+        if (hasMore) return;
+        EndRoster(peer, hasAdvanced);
+        peer.Declined = blocks.Length > 0 ? peer.Considered : null;
     }
 
     // A device's user may accept a declined line much later. Downloading it again for each new seal would use up both sides' budgets.
     private void EndRoster(GroupPeer peer, bool hasAdvanced)
     {
         bool isDeclined = !Roster.Has(peer.Known!.Head), isWhole = peer.Side?.Connects(Roster, peer.Known.Head) == true;
-        bool keeps = isDeclined && isWhole && holdings.IsDevice && access.IsTrusted(peer);
+        bool keeps = isDeclined && isWhole && (access.IsSealer(peer) || (holdings.IsDevice && access.IsTrusted(peer)));
 
         // One of the two nodes has changed its line since, so the download starts again.
         bool isOutdated = peer.Side is { IsKept: true } && !isWhole;
-        (peer.Side, peer.SkippedTo, peer.Considered) = (keeps ? peer.Side : null, 0, isOutdated ? null : LineOf(peer));
+        (peer.Side, peer.SkippedTo, peer.Considered) = (keeps ? peer.Side : null, 0, isOutdated ? null : peer.Known.Head);
         peer.Side?.IsKept = true;
         if (isDeclined && !(keeps && hasAdvanced)) peer.Strikes += access.IsTrusted(peer) ? 1 : StrangerStrikes;
     }
 
-    private bool TryTakeRosterBlock(GroupPeer peer, Block block, long sideBytesMax)
+    private bool TryTakeRosterBlock(GroupPeer peer, Block block, long sideBytesMax, bool isOfSealer)
     {
         if (peer.Side is null)
         {
@@ -197,10 +206,15 @@ internal sealed class Downloader(
                 return true;
             }
             if (block.Seal.Body is not LineSeal seal || Roster.Find(seal.After) is not { } common) return false;
-            if (common == Roster.Head && lines.TryExtend(block) is null) return true;
+            if (common == Roster.Head)
+            {
+                if (lines.TryExtend(block, isOfSealer) is not { } why) return true;
+                if (why == LineChooser.NeedsBlocks && peer.Ending.Last != seal.Ending) peer.Ending = (seal.Ending, HasFailed: false);
+                if (AwaitsEnding(peer)) return false;
+            }
 
             // Building another line costs a replay, and a former sealer or owner can sign any number of them.
-            if (!access.IsTrusted(peer) && !lines.MayFollow(peer.Status!.Takeover)) return false;
+            if (!access.IsTrusted(peer) && !lines.MayFollow(block, peer.Status!.Takeover)) return false;
             peer.Side = new(Roster.UpTo(common.Number));
         }
         return peer.Side.Bytes < sideBytesMax && peer.Side.TryAdd(block) is null;
@@ -224,6 +238,7 @@ internal sealed class Downloader(
         {
             var why = logs.TryAppend(chapter, block);
             if (why == GroupLogs.BadSignature) peer.Strikes = GroupPeer.StrikesMax;
+            if (why is not null && chapter.End is null) branches.OnMisfit(peer, block);
             if (why is not null) return TryStartAgain(peer, chapter, block);
             if (logs.Chapters.HasBranches(chapter)) _refills[chapter.Id] = (peer.Id, environment.Elapsed());
         }

@@ -70,7 +70,8 @@ internal abstract record GroupMessage
         /// <summary>The roster seal that began the oldest chapter which the sender has.</summary>
         public int FirstChapter { get; init; }
 
-        public Fork[] Forks { get; init; } = [];
+        /// <summary>The receiver's progress, if that has a seal which the sender's line cannot take.</summary>
+        public Progress? Refused { get; init; }
 
         public KeyProof[] Proofs { get; init; } = [];
 

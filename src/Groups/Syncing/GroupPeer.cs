@@ -56,8 +56,20 @@ internal sealed class GroupPeer(PeerId id, KeyId node, Action<PeerId, byte[]> se
     /// <summary>The number of the newest seal that the download has shown to be in both lines.</summary>
     public int SkippedTo { get; set; }
 
-    /// <summary>The peer's line as it was when this node last decided against it.</summary>
-    public (ContentHash Head, bool HasChapterSeal)? Considered { get; set; }
+    /// <summary>The peer's newest seal when this node last stopped downloading its line.</summary>
+    public ContentHash? Considered { get; set; }
+
+    /// <summary>The same, if the peer has delivered seals that this node has decided against.</summary>
+    public ContentHash? Declined { get; set; }
+
+    /// <summary>The end of the present chapter on the peer's line, if this sealer must first get the blocks up to it, and whether that has failed.</summary>
+    public (ChapterPlace? Last, bool HasFailed) Ending { get; set; }
+
+    /// <summary>The peer's chapter seal that was last compared, this node's copy of the chapter, and whether they are of two branches.</summary>
+    public (ContentHash Seal, string? Copy, bool IsOther) Compared { get; set; }
+
+    /// <summary>The value of <see cref="GroupMessage.Status.Refused"/> in this node's last status.</summary>
+    public Progress? ToldRefused => _sentStatus?.Refused;
 
     /// <summary>The numbers of the last pending request and the last pending entry that were passed on.</summary>
     public (long Request, long Entry) Forwarded { get; set; }

@@ -27,8 +27,7 @@ internal sealed class GroupSync
     private readonly List<GroupPeer> _peers = [];
     private readonly Dictionary<PeerId, GroupPeer> _byId = [];
     private readonly RecentCache<PeerId, GroupPeer> _departedStrangers = new(DepartedMax);
-    private (int Forks, bool IsFull, int MissingBases, Erasure Erasure, bool WantsAttachments, int FirstChapter, (int, KeyId?, KeyProof?) Proofs) _announced;
-    private KeyId? _awaitedNode;   // The last peer that has left before it had delivered its line.
+    private (bool IsFull, int MissingBases, Erasure Erasure, bool WantsAttachments, int FirstChapter, (int, KeyId?, KeyProof?) Proofs) _announced;
 
     public GroupSync(
         GroupLogs logs, OwnKeys own, OwnProofs proofs, Holdings holdings, LineChooser lines, AttachmentSync attachments, ActiveDevices active,
@@ -38,13 +37,16 @@ internal sealed class GroupSync
         (_logs, _own, _holdings, _environment) = (logs, own, holdings, environment);
         (Access, _room) = (new(logs, active, environment), new(logs, wait, environment));
         _rosterAccess = new(logs, Access, environment);
-        _downloader = new(logs, own, lines, holdings, Access, _room, environment);
+        Branches = new(logs);
+        _downloader = new(logs, own, lines, Branches, holdings, Access, _room, environment);
         _uploader = new(logs, Access, environment);
         _laterSeals = new(logs, Access, _downloader, environment);
         logs.Switched += (_, _) => AskAgain();
     }
 
     public PeerAccess Access { get; }
+
+    public BranchComparer Branches { get; }
 
     /// <summary>This node's state, for its status.</summary>
     public Erasure Erasure { get; set; }
@@ -57,16 +59,8 @@ internal sealed class GroupSync
     /// <summary>True if a device may encrypt: a trusted peer has shown its roster, and none is delivering a later one.</summary>
     public bool HasSyncedRoster => (_own.IsSealer || _peers.Exists(IsOnThisLine)) && !_peers.Exists(_laterSeals.AwaitsRoster);
 
-    /// <summary>True if this device seals for others, and has no peer that could show it a branch which a restore has erased.</summary>
-    public bool SealsAlone => _own is { IsSealer: true, IsIn: true } && !_peers.Exists(IsOnThisLine)
-        && _logs.Roster.Readers.Any(reader => reader.Kind == ReaderKind.Device && _own.Find(reader.Key) is null);
-
     /// <summary>True if a peer has seals of this node that it lacks, as after a restore. Sealing before they have arrived would fork.</summary>
     public bool AwaitsOwnSeals => _peers.Exists(peer => _laterSeals.AwaitsRoster(peer) || _laterSeals.AwaitsChapter(peer));
-
-    /// <summary>True if an owner's device is connected, and has not followed this node's line.</summary>
-    public bool HasOwnerOnOtherLine =>
-        _peers.Exists(peer => peer.Known is { } known && (known.IsCut || !_logs.Roster.Has(known.Head)) && Access.RightOf(peer) == Right.Own);
 
     /// <summary>True if this node is the sealer, or is connected to it and has the same seals. A waiting sealer may lack some.</summary>
     public bool IsLevelWithSealer => _own.IsSealer
@@ -102,25 +96,12 @@ internal sealed class GroupSync
     {
         if (!_byId.Remove(id, out var peer)) return;
         _peers.Remove(peer);
-        if (OwesLine(peer)) _awaitedNode = peer.Node;
         peer.Side = null;
         if (!Access.IsTrusted(peer)) _departedStrangers.Set(id, peer);
     }
 
-    /// <summary>Returns true if a trusted peer has shown a line that this node has not downloaded yet. Its connection may have broken since.</summary>
-    public bool AwaitsOtherLine() => _awaitedNode is not null || _peers.Exists(OwesLine);
-
-    /// <summary>Returns the branches that trusted peers have whole, if this node has their lines, and the sealer has signed their last seals.</summary>
-    public IEnumerable<Branch> Branches()
-    {
-        foreach (var peer in _peers.FindAll(peer => !peer.IsIgnored && Access.IsTrusted(peer)))
-        {
-            if (peer.Status is not { Progress: (var head, { } last), ChapterSeal: var seal }) continue;
-            var line = _logs.Roster.Find(head) is { } known ? new(_logs.Roster.UpTo(known.Number)) : peer.Side;
-            if (line?.Roster.Head.Id != head || line.Roster.Present.Id != last.ChapterId) continue;
-            if (seal is null || (seal.Author == line.Roster.Sealer && seal.IsSigned)) yield return new(line, last);
-        }
-    }
+    /// <summary>Returns true if a peer has shown a line that this node has not downloaded yet.</summary>
+    public bool HasOtherLine(GroupPeer peer) => _downloader.HasOtherLine(peer);
 
     /// <inheritdoc cref="Downloader.HasShownLine"/>
     public bool HasShownLine(GroupPeer peer) => _downloader.HasShownLine(peer);
@@ -130,7 +111,7 @@ internal sealed class GroupSync
     {
         foreach (var peer in _peers)
         {
-            (peer.Considered, peer.SkippedTo) = (null, 0);
+            (peer.Considered, peer.Declined, peer.SkippedTo) = (null, null, 0);
             peer.Failed.Clear();
         }
     }
@@ -169,7 +150,7 @@ internal sealed class GroupSync
         _downloader.SkipIfUnserved(_peers);
         var wanted = _holdings.WantedBases.ToList();
         int missingBases = wanted.Count + LostOwnBases;
-        var news = (_logs.Forks.Version, _environment.IsFull(), missingBases, Erasure, _attachments.WantsList, _holdings.First.Start, _proofs.Version);
+        var news = (_environment.IsFull(), missingBases, Erasure, _attachments.WantsList, _holdings.First.Start, _proofs.Version);
         var full = _holdings.Progress;
         bool hasSealer = _peers.Exists(peer => Access.IsSealer(peer) && IsTaking(peer));
         bool withholdsEntries = _logs.Entries.List.Count > 0 && _wait.WithholdsEntries;
@@ -180,6 +161,7 @@ internal sealed class GroupSync
             if (own != peer.Told && (_own.IsSealer || !_holdings.IsDevice)) _uploader.Push(peer, own);
             if (peer.AskedForReserve != NeedsReserveOf(peer)) AskForReserve(peer);
             peer.NeedsStatus |= peer.WasToldOfWait != _wait.IsWaiting || peer.WasAskedForBlocks != (!isTrusted && _downloader.HasLostBlocks(peer));
+            peer.NeedsStatus |= peer.ToldRefused != Branches.FindRefused(peer);
             bool mustConfirm = peer.Received - peer.ReceivedAsTold >= GroupPeer.ConfirmBytes;
             if (own != peer.Told || peer.NeedsStatus || mustConfirm || news != _announced) SendStatus(peer, own);
             if (!isTrusted || peer.Known is null) continue;
@@ -234,11 +216,9 @@ internal sealed class GroupSync
         peer.Send(MessageCodec.WriteUnsealed([card]));
     }
 
-    private bool OwesLine(GroupPeer peer) => peer is { Known: not null, IsIgnored: false } && Access.IsTrusted(peer) && _downloader.HasOtherLine(peer);
-
     private bool IsOnThisLine(GroupPeer peer) => peer.Known is { IsCut: false } && Access.IsTrusted(peer) && _logs.Roster.Has(peer.Known.Head);
 
-    private static bool IsTaking(GroupPeer peer) => peer is { IsIgnored: false, Status: { IsFull: false, Forks: [] } };
+    private bool IsTaking(GroupPeer peer) => peer is { IsIgnored: false, Status.IsFull: false } && !Branches.Contradicts(peer);
 
     // Anybody can claim to be full, and the flag shows that a write deletes.
     private bool NeedsReserveOf(GroupPeer peer) => WantsToFreeRoom && peer.Status is { IsFull: true } && Access.IsTrusted(peer);
@@ -262,7 +242,6 @@ internal sealed class GroupSync
 
         // The peer waits for the answer, even if its proofs get it nothing.
         peer.NeedsStatus |= (peer.Told is { IsCut: true } || _wait.IsWaiting) && status.ClaimsMoreThan(peer.Status);
-        if (peer.Node == _awaitedNode) _awaitedNode = null;
         peer.Confirm(status.Received);
         NoteDevice(peer);
 
@@ -273,12 +252,8 @@ internal sealed class GroupSync
         // A stranger's messages are limited, so a guest waits longer each time.
         if (status.HasDeclined) peer.RetryAt = _environment.Elapsed() + (RetryDelay * (next is null ? ++peer.DeclinedAsStranger : 1));
         if (peer.Status is { IsFull: true } && !status.IsFull) OfferAgain(peer);
-
-        // The blocks of a fork's other branch would fail again, and use up the peer's budget, which this node needs after the repair.
-        bool isPaused = _logs.Forks.Open.Count > 0 && peer.Status?.Progress == status.Progress;
-        peer.Failed.RemoveWhere(failed => !isPaused || _logs.Roster.FindChapter(failed) is null);
+        peer.Failed.Clear();
         (peer.Status, peer.Known) = (status, isOvertaken ? status.Progress with { Next = known } : status.Progress);
-        FindForks(status);
     }
 
     private void Verify(GroupPeer peer, KeyProof[] proofs, List<KeyId> proved)
@@ -296,17 +271,6 @@ internal sealed class GroupSync
         var device = Access.DeviceOf(peer);
         if (peer.Keys.Count > 1 && _environment.IsChosenPeer(peer.Node)) _active.Add(peer.Node, device ?? peer.Keys[^1]);
         else if (_own.Device is null && device is not null) _active.Add(peer.Node, device.Value);
-    }
-
-    private void FindForks(Status status)
-    {
-        var (roster, forks) = (_logs.Roster, _logs.Forks);
-        foreach (var fork in status.Forks) forks.Compare(fork.One, fork.Other);
-        if (status.HeadSeal?.Body is LineSeal head && head.Number <= roster.Head.Number && !roster.Has(status.HeadSeal.Id))
-            forks.Compare(status.HeadSeal, _logs.RosterLog.SealOf(roster.Line[head.Number]));
-        if (status.ChapterSeal?.Body is not ChapterSeal seal || roster.FindChapter(seal.After.ChapterId) is not { } chapter) return;
-        if (chapter.End is { } end && seal.Number >= end.Ending!.Count) forks.Compare(_logs.RosterLog.SealOf(end), status.ChapterSeal);
-        if (_logs.Chapters.Of(chapter) is var log && seal.Number <= log.Count) forks.Compare(status.ChapterSeal, log.SealAt(seal.Number));
     }
 
     private void OnOther(GroupPeer peer, GroupMessage message)
@@ -355,7 +319,7 @@ internal sealed class GroupSync
         }
 
         // The sealer's seal is its confirmation.
-        bool sealsAtOnce = _own.IsSealer && !_wait.IsWaiting && _logs.Forks.Open.Count == 0 && entries[0].Body is ChapterEntry;
+        bool sealsAtOnce = _own.IsSealer && !_wait.IsWaiting && entries[0].Body is ChapterEntry;
         peer.NeedsStatus |= peer.HasDeclined || !sealsAtOnce;
     }
 
@@ -372,6 +336,7 @@ internal sealed class GroupSync
             Takeover = log.SealOf(roster.Reigns.Last(reign => reign.Number <= head.Number)),
             Proofs = _proofs.OfMembers(),
             Passes = _proofs.Passes(isChosen: Access.IsSealer(peer) || _environment.IsChosenPeer(peer.Node)),
+            Refused = Branches.FindRefused(peer),
             Received = peer.Received,
             HasDeclined = peer.HasDeclined,
             IsFull = _environment.IsFull(),
@@ -382,7 +347,6 @@ internal sealed class GroupSync
         {
             ChapterSeal = own.Next is null ? null : _logs.Chapters.Of(_holdings.Next).TipSeal,
             FirstChapter = _holdings.First.Start,
-            Forks = [.. _logs.Forks.Open],
             WantsToFreeRoom = peer.AskedForReserve,
             WantsAttachments = _attachments.WantsList,
             Erasure = Erasure,

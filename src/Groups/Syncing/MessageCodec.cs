@@ -12,7 +12,8 @@ internal static class MessageCodec
         ChapterPlace.WriteOptional(writer, status.Progress.Next);
         writer.Flag(status.Progress.IsCut);
         foreach (var seal in new[] { status.HeadSeal, status.Takeover, status.ChapterSeal }) writer.Bytes(seal is null ? [] : seal.Bytes.Span);
-        writer.Int(status.FirstChapter).List(status.Forks, fork => fork.Write(writer));
+        writer.Int(status.FirstChapter).Flag(status.Refused is not null);
+        if (status.Refused is var (head, place)) ChapterPlace.WriteOptional(writer.Hash(head), place);
         foreach (var proofs in new[] { status.Proofs, status.Passes }) writer.List(proofs, proof => writer.Key(proof.Member).Fixed(proof.Signature.Span));
         writer.Flag(status.WantsToFreeRoom).Flag(status.WantsAttachments).Flag(status.IsWaiting).Flag(status.WantsBlocks);
         return writer.Long(status.Received).Flag(status.HasDeclined).Flag(status.IsFull).Byte((int)status.Erasure).Flag(status.HasSparedFiles).ToArray();
@@ -136,7 +137,7 @@ internal static class MessageCodec
             Takeover = ReadOptional<Takeover>(group, reader),
             ChapterSeal = ReadOptional<ChapterSeal>(group, reader),
             FirstChapter = reader.Int(),
-            Forks = reader.List(0, Forks.CountMax, "the number of forks", () => Fork.Read(reader, group)!),
+            Refused = reader.Flag() ? new(reader.Hash(), ChapterPlace.ReadOptional(reader)) : null,
             Proofs = ReadProofs(reader),
             Passes = ReadProofs(reader),
             WantsToFreeRoom = reader.Flag(),

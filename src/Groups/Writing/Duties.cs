@@ -8,7 +8,7 @@ namespace Hhs.Groups;
 internal sealed class Duties(
     GroupLogs logs, OwnKeys own, ChapterSeeds seeds, GroupReader reader, Welcomer welcomer, BaseWriter baseWriter, GroupEnvironment environment)
 {
-    private (ContentHash Head, ContentHash? Seed, bool IsCurrent, bool IsLate) _doneFor;
+    private (ContentHash Head, string Copy, ContentHash? Seed, bool IsCurrent, bool IsLate) _doneFor;
     private (ContentHash Head, TimeSpan At) _late;
     private ContentHash _linksCheckedAt, _exposureCheckedAt;
 
@@ -22,7 +22,7 @@ internal sealed class Duties(
         var seed = seeds.Of(Roster.Present);
         if (seed is { Key: null } && (isLate || hasWrites || HasCausedNeed())) WriteKey();
 
-        var situation = (Roster.Head.Id, seed?.Entry, reader.IsCurrent, isLate);
+        var situation = (Roster.Head.Id, logs.Chapters.Of(Roster.Present).Name, seed?.Entry, reader.IsCurrent, isLate);
         if (situation != _doneFor)
         {
             _doneFor = situation;
@@ -39,6 +39,12 @@ internal sealed class Duties(
         if (own.Right < Right.Manage || _exposureCheckedAt == Roster.Head.Id) return;
         _exposureCheckedAt = Roster.Head.Id;
         foreach (var link in Roster.OpenLinks.Where(link => link.IsExposed)) Close(link);
+    }
+
+    /// <summary>Asks for the end of a chapter whose key a reader has whom another branch has removed. A pending removal ends it too.</summary>
+    public void EndSharedChapter(Doubts doubts)
+    {
+        if (own.Right >= Right.Manage && doubts.SharesChapter && !logs.Requests.Removals.Any()) baseWriter.EndChapter();
     }
 
     private Roster Roster => logs.Roster;

@@ -21,6 +21,7 @@ internal sealed class UndoneWrites
         (_logs, _own, _seeds, _loader, _reader, _review) = (logs, own, seeds, loader, reader, review);
         (List, _left) = (new(logs, own, observer), [.. LeftBranch.In(logs)]);
         logs.Switched += (old, seals) => OnSwitched(old, seals[0].Number);
+        logs.Leaving += OnLineChanged;
         logs.Extending += decision =>
         {
             if (decision.Kind == EntryKind.Takeover) OnLineChanged();

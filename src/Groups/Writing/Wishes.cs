@@ -124,7 +124,8 @@ internal sealed class Wishes(GroupLogs logs, OwnKeys own, GroupEnvironment envir
     private Reject? WhyOutdated(Request request, int? firstAt)
     {
         bool hasTakeover = firstAt is null || Roster.Reigns[^1].Number > firstAt;
-        if (hasTakeover && request is not (Request.Card or Request.Join)) return Ruling.No("an owner has taken the group over meanwhile, or repaired it");
+        if (hasTakeover && request is not (Request.Card or Request.Join))
+            return Ruling.No("an owner has taken the group over meanwhile, or this device has left its branch");
         var person = (request as Request.Give)?.Person ?? request.Admissions.FirstOrDefault()?.Card.Person.KeyId;
         bool wasTaken = person is { } id && Roster.FindMember(id)?.TakenAt > firstAt;
         return wasTaken ? Ruling.No("somebody has removed the person or lowered her right meanwhile") : null;

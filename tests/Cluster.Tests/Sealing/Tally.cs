@@ -111,7 +111,7 @@ internal sealed class Tally : IAsyncDisposable
             Assert.Equal(members.Select(each => (long)each._stored), members.Select(each => counts[each.Group.Me].Writes));
             Assert.Empty(await member.Group.ReviewAsync(cancel: Cancel));
             Assert.False(member._watcher.IsCompleted, $"{member._watcher.Exception}");
-            Assert.DoesNotContain(member._troubles, seen => seen.Kind is GroupTroubleKind.Paused or GroupTroubleKind.Doubts or GroupTroubleKind.Contested);
+            Assert.DoesNotContain(member._troubles, seen => seen.Kind is GroupTroubleKind.Apart or GroupTroubleKind.Doubts or GroupTroubleKind.Contested);
             Assert.Equal(0, await member.CountSealsAsync(EntryKind.Takeover));
         }
     }

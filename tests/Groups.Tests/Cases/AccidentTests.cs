@@ -49,27 +49,6 @@ public sealed class AccidentTests
         Assert.Equal([Right.Write], rights.Where(right => wishes.WillRaiseAbove(eve, right) || wishes.WillLowerBelow(eve, right)));
     }
 
-    [Fact]
-    public void An_owners_device_whose_clock_was_once_years_ahead_repairs_a_fork()
-    {
-        var network = TestNetwork.Started();
-        var (ann, bob) = (network.Ann, network.Join("bob1"));
-        WithClockAhead(ann, () => ann.Take("a"));
-        network.Settle();
-
-        var backup = network.Relay.Store.Copy();
-        network.Disconnect(bob);
-        ann.Take("b");
-        network.Settle();
-        network.Relay.Restart(backup);
-        bob.Take("c");
-        network.Sync(network.Relay, bob);
-        network.Sync(network.Relay, ann);
-        network.PutBack();
-
-        Assert.All([ann, bob], device => Assert.Equal(["a", "b", "c"], device.FinalSeats.Keys));
-    }
-
     private static Wish Admit(TestNode manager, TestNode device)
     {
         var wish = manager.Actions.Give(device.Person!.Id, Right.Write, [device.Cards[0]]);

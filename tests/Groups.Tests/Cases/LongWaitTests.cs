@@ -25,7 +25,7 @@ public sealed class LongWaitTests
     }
 
     [Fact]
-    public void A_device_that_has_waited_on_the_short_branch_of_a_fork_gets_the_long_one_after_the_repair()
+    public void A_device_that_has_waited_on_the_short_branch_of_a_fork_gets_the_long_one_after_its_choice()
     {
         var (mia, bob) = (_network.Join("mia1", Right.Manage), _network.Join("bob1"));
         var backup = Relay.Store.Copy();
@@ -45,7 +45,7 @@ public sealed class LongWaitTests
         // The relay answers each request with a status.
         _network.Sync(Relay, mia);
         for (int attempt = 0; attempt < 8; attempt++) mia.Do(actions => actions.OpenLink(TestPerson.SecretOf($"try {attempt}").Signing, Terms));
-        _network.Sync(Relay, Ann);
+        _network.FollowSealer();
         _network.PutBack();
 
         Assert.Equal(201, mia.FinalSeats.Count);

@@ -7,7 +7,7 @@ public sealed class RestoredSealerTests
 
     [Theory]
     [InlineData(false, false), InlineData(true, false), InlineData(false, true), InlineData(true, true)]
-    public void It_keeps_its_own_final_writes_from_after_the_backup(bool hasLostDecisions, bool hasNewDecisions)
+    public void A_member_who_follows_it_lists_its_final_writes_from_after_the_backup(bool hasLostDecisions, bool hasNewDecisions)
     {
         var (bob, cat) = (_network.Join("bob1", through: Ann), _network.Join("cat1", through: Ann));
         var backup = Ann.Store.Copy();
@@ -22,9 +22,11 @@ public sealed class RestoredSealerTests
         cat.Take("new of Cat");
         _network.Sync(Ann, cat);
         _network.Sync(Ann, bob);
-        _network.PutBack();
+        Assert.Equal(["lost 1", "lost 2"], bob.FinalSeats.Keys);
+        _network.FollowSealer();
 
-        Assert.All([Ann, bob, cat], device => Assert.Equal(["lost 1", "lost 2", "new of Ann", "new of Cat"], device.FinalSeats.Keys));
+        Assert.Equal(["lost 1", "lost 2"], bob.UndoneSeats.Keys.Order());
+        Assert.All([Ann, bob, cat], device => Assert.Equal(["new of Ann", "new of Cat"], device.FinalSeats.Keys));
     }
 
     [Fact]
@@ -44,109 +46,6 @@ public sealed class RestoredSealerTests
         _network.Settle();
 
         Assert.Equal(["b"], bob.FinalSeats.Keys);
-    }
-
-    [Fact]
-    public void It_forgets_only_after_it_has_met_a_peer_so_that_no_branch_loses_its_dropped_writes()
-    {
-        var bob = _network.Join("bob1", through: Ann);
-        var backup = Ann.Store.Copy();
-        bob.Take("b");
-        _network.Settle();
-        TestNetwork.RequireDone(Ann.Do(actions => actions.Forget()));
-        Restore(backup);
-        Ann.Take("a");
-        var erasure = Ann.Do(actions => actions.Forget());
-
-        _network.Sync(Ann, bob);
-        _network.PutBack();
-
-        TestNetwork.RequireDone(erasure);
-        Assert.All([Ann, bob], device => Assert.Equal(["a", "b"], device.FinalSeats.Keys));
-    }
-
-    [Fact]
-    public void It_waits_for_the_branch_of_a_member_whose_connection_breaks_after_she_has_shown_the_fork()
-    {
-        var bob = _network.Join("bob1", through: Ann);
-        var backup = Ann.Store.Copy();
-        bob.Take("b");
-        _network.Settle();
-        TestNetwork.RequireDone(Ann.Do(actions => actions.Forget()));
-        Restore(backup);
-        for (int chapter = 1; chapter <= 2; chapter++) Ann.Do(actions => actions.EndChapter());
-        _network.Connect(Ann, bob);
-        while (!Ann.Replica.Condition.HasFork) Assert.True(_network.DeliverOne());
-
-        _network.Disconnect(bob);
-        _network.Wait(TimeSpan.FromSeconds(10));
-        _network.Sync(Ann, bob);
-
-        Assert.All([Ann, bob], device => Assert.Equal(["b"], device.FinalSeats.Keys));
-    }
-
-    [Fact]
-    public void It_renews_no_base_without_a_peer_so_that_it_drops_no_write_of_its_own_branch()
-    {
-        var bob = _network.Join("bob1", through: Ann);
-        var backup = Ann.Store.Copy();
-        bob.Take("b");
-        _network.Settle();
-        TestNetwork.RequireDone(Ann.Do(actions => actions.Forget()));
-        Restore(backup);
-        Ann.Take("a");
-        for (int day = 0; day < 75; day++)
-        {
-            _network.Skip(TimeSpan.FromDays(1));
-            Ann.Advance();
-        }
-
-        _network.Sync(Ann, bob);
-        _network.PutBack();
-
-        Assert.All([Ann, bob], device => Assert.Equal(["a", "b"], device.FinalSeats.Keys));
-    }
-
-    [Fact]
-    public void It_follows_no_branch_that_it_has_not_signed()
-    {
-        var (bob, eve) = (_network.Join("bob1", through: Ann), _network.Join("eve1", through: Ann));
-        var backup = Ann.Store.Copy();
-        _network.Disconnect(eve);
-        Ann.Take("lost");
-        Restore(backup);
-        Ann.Take("new");
-
-        var seal = new ChapterSeal(new(Ann.Roster.Present.Id, 99, Ann.Roster.Head.Id), Ann.Roster.Head.Id, default);
-        var forged = GroupEntry.Sign(Ann.Replica.Id, seal, eve.Secret.Signing);
-        var status = new GroupMessage.Status(new(Ann.Roster.Head.Id, new(Ann.Roster.Present.Id, 100, forged.Id)))
-        {
-            HeadSeal = Ann.Replica.RosterLog.SealOf(Ann.Roster.Head),
-            ChapterSeal = forged,
-        };
-        _network.ConnectRaw(Ann, eve.Key).Send(MessageCodec.Write(status));
-        _network.Sync(Ann, bob);
-        _network.PutBack();
-
-        Assert.Equal(["lost", "new"], bob.FinalSeats.Keys);
-    }
-
-    [Fact]
-    public void Its_user_takes_over_if_the_member_never_delivers_her_branch()
-    {
-        var bob = _network.Join("bob1", through: Ann);
-        var backup = Ann.Store.Copy();
-        Ann.Take("lost");
-        Restore(backup);
-        Ann.Take("new");
-        _network.Connect(Ann, bob);
-        while (Ann.Roster.Reigns.Count == 1) Assert.True(_network.DeliverOne());
-        _network.Remove(bob);
-
-        TestNetwork.RequireDone(Ann.TakeOver(Ann));
-        Ann.Take("next");
-
-        Assert.Equal(["new", "next"], Ann.FinalSeats.Keys);
     }
 
     private TestNode Ann => _network.Ann;

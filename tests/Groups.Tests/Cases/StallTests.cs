@@ -9,26 +9,6 @@ public sealed class StallTests
     private readonly TestNetwork _network = TestNetwork.Started();
 
     [Fact]
-    public void A_device_leaves_its_unsealed_repair_for_a_rival_that_was_repaired_again()
-    {
-        var (bob, eve) = (_network.Join("bob1", Right.Own), _network.Join("eve1"));
-        _network.Wait(TimeSpan.FromMinutes(1));
-        var (backup, first) = (Relay.Store.Copy(), Branch(Relay.Store.Copy(), bob, "b"));
-        var second = Branch(backup, Ann, "a");
-        Array.ForEach([Ann, bob], owner => ShowFork(owner, first, second));
-
-        // Ann gets the proof of a second fork before any roster seal that follows her repair.
-        var start = new ChapterSeal(ChapterPlace.StartOf(Ann.Roster.Present.Id), Ann.Roster.Head.Id, default);
-        ShowFork(Ann, SignAsRelay(start), SignAsRelay(start with { Order = Ann.Roster.Head.Id }));
-        Assert.Equal([EntryKind.Takeover, EntryKind.Takeover], Ann.Roster.Line.TakeLast(2).Select(seal => seal.Kind));
-        _network.Sync(Relay, Ann);
-        _network.Sync(Relay, bob, eve);
-        _network.PutBack();
-
-        Assert.All([Ann, bob, eve], device => Assert.Equal(["a", "b"], device.FinalSeats.Keys));
-    }
-
-    [Fact]
     public void An_owner_without_a_device_comes_in_at_a_full_relay_and_frees_room()
     {
         Ann.Take("a");
@@ -79,14 +59,14 @@ public sealed class StallTests
 
     [Theory]
     [InlineData(false), InlineData(true)]
-    public void An_owners_device_that_has_declined_a_line_for_hundreds_of_seals_can_still_end_the_split(bool takesOver)
+    public void An_owners_device_that_was_apart_for_hundreds_of_seals_can_still_end_the_split(bool takesOver)
     {
-        var olga = DeclineTakeover();
+        var olga = SetAnnApart();
         for (int seals = 0; seals < GroupPeer.StrikesMax; seals++) olga.Do(actions => actions.EndChapter());
         olga.Take("o");
         _network.Settle();
 
-        TestNetwork.RequireDone(takesOver ? Ann.TakeOver(Relay) : Ann.Do(actions => actions.FollowDeclinedTakeover()));
+        TestNetwork.RequireDone(takesOver ? Ann.TakeOver(Relay) : Ann.Do(actions => actions.FollowSealer()));
         Ann.Take("b");
         _network.Wait(TimeSpan.FromMinutes(1));
         if (takesOver) _network.PutBack();
@@ -111,7 +91,7 @@ public sealed class StallTests
     [Fact]
     public void A_device_that_has_declined_a_line_sees_its_peer_change_to_a_third()
     {
-        _network.Remove(DeclineTakeover());
+        _network.Remove(SetAnnApart());
         var third = _network.AddDevice("ann1");
         third.Restart(Ann.Store.Copy());
         var sealer = _network.AddRelay("relay2");
@@ -152,7 +132,6 @@ public sealed class StallTests
         Ann.Do(actions => actions.EndChapter());
         _network.Disconnect(Ann);
         var parts = Ann.Replica.Parts;
-        var lines = new LineChooser(parts.Logs, parts.Own, parts.Doubts, parts.Joining, parts.DroppedWrites, parts.Absence);
         for (int line = 0; line < 300; line++)
         {
             Removal.Item filler = new(Relay.Key, new FieldWriter().Int(line).ToHash(), Right.None);
@@ -160,7 +139,7 @@ public sealed class StallTests
             var side = new SideLine(Ann.Roster.UpTo(head.Number));
             var seal = new RosterSeal(head.Number + 1, head.Id, 0, ChapterPlace.StartOf(side.Roster.Present.Id), Ann.Replica.Id, take.Id);
             Assert.Null(side.TryAdd(Block.Of(SignAsRelay(seal), [take])));
-            lines.Consider(side, null);
+            parts.Lines.Consider(side, isOfSealer: false);
         }
 
         Assert.Equal(256, parts.Logs.Requests.List.ShareOf(eve.Key).Count);
@@ -190,35 +169,21 @@ public sealed class StallTests
 
     private static GroupEntry TipSealOf(TestNode node) => node.Replica.Parts.Logs.Chapters.Of(node.Roster.Present).TipSeal!;
 
-    private static void ShowFork(TestNode owner, GroupEntry one, GroupEntry other)
-    {
-        owner.Replica.Parts.Logs.Forks.Compare(one, other);
-        owner.Advance();
-    }
-
     private GroupEntry SignAsRelay(EntryBody seal) => GroupEntry.Sign(Ann.Replica.Id, seal, Relay.Secret.Signing);
 
-    // Returns the seal of the device's write.
-    private GroupEntry Branch(MemoryGroupStore backup, TestNode device, string seat)
+    // The relay loses Ann's write and the end of its chapter, and goes on with Olga. Returns Olga's device.
+    private TestNode SetAnnApart()
     {
-        Relay.Restart(backup);
-        device.Take(seat);
-        _network.Sync(Relay, device);
-        _network.Disconnect(Relay);
-        return TipSealOf(device);
-    }
-
-    // Olga's takeover lacks Ann's dropped write. Returns Olga's device.
-    private TestNode DeclineTakeover()
-    {
-        var olga = _network.Join("olga1", Right.Own);
+        var (olga, backup) = (_network.Join("olga1", Right.Own), Relay.Store.Copy());
         _network.Disconnect(olga);
         Ann.Take("a");
         _network.Settle();
-        TestNetwork.RequireDone(Ann.Do(actions => actions.Forget()));
-        olga.TakeOver(Relay);
+        Ann.Do(actions => actions.EndChapter());
+        Relay.Restart(backup);
         _network.Sync(Relay, olga);
-        Assert.True(Ann.Replica.Condition.IsAhead);
+        olga.Do(actions => actions.EndChapter());
+        _network.Sync(Relay, Ann);
+        Assert.True(Ann.Replica.Condition.IsApart);
         return olga;
     }
 }

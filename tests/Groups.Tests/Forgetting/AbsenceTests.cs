@@ -19,7 +19,6 @@ public sealed class AbsenceTests
         _network.Disconnect(_bob);
 
         TakeOverAndSync();
-        Ann.Do(actions => actions.FollowDeclinedTakeover());
         Forget(_olga);
         _network.Sync(Relay, _bob);
         Assert.All([_bob, Ann, Relay], node => Assert.Equal([_olga.Roster.Present.Id], node.Replica.Parts.Logs.Chapters.Stored));
@@ -181,7 +180,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void A_device_lists_a_write_that_a_restored_relay_has_sealed_in_a_chapter_which_all_others_have_dropped()
+    public void A_restored_relay_keeps_a_write_that_it_has_sealed_in_a_chapter_which_all_others_have_dropped_until_a_takeover()
     {
         _network.Disconnect(_bob);
         var backup = Relay.Store.Copy();
@@ -197,6 +196,10 @@ public sealed class AbsenceTests
 
         _network.Sync(Relay, Ann);
         _network.Sync(Relay, _bob);
+        Assert.Equal((true, false), (Ann.Replica.Condition.IsApart, _bob.Replica.Condition.IsApart));
+
+        TestNetwork.RequireDone(Ann.TakeOver(Relay));
+        _network.Sync(Relay);
         _network.PutBack();
         Assert.Equal(["1", "2", "b"], Ann.FinalSeats.Keys);
     }

@@ -240,25 +240,6 @@ public sealed class DroppingTests
     }
 
     [Fact]
-    public void No_node_drops_while_a_fork_is_open()
-    {
-        var (bob, cat) = (_network.Join("bob1"), _network.Join("cat1"));
-        EndAndWriteBase();
-        _network.Disconnect(Ann);
-        _network.Disconnect(cat);
-        var backup = Relay.Store.Copy();
-        bob.Take("b");
-        _network.Settle();
-        Relay.Restart(backup);
-        cat.Take("c");
-        _network.Sync(Relay, cat);
-        _network.Sync(Relay, bob);
-
-        UseFor(days: 31);
-        Assert.All([bob, cat, Relay], node => Assert.Equal((true, 0), (node.Replica.Condition.HasFork, OldestChapterOf(node))));
-    }
-
-    [Fact]
     public void A_device_keeps_its_undone_writes_until_it_has_read_the_new_line()
     {
         var (bob, olga) = (_network.Join("bob1"), _network.Join("olga1", Right.Own));

@@ -22,7 +22,6 @@ public sealed class ForgetRequestTests
         _network.Disconnect(Ann);
         TestNetwork.RequireDone(ola.TakeOver(_network.Relay));
         _network.Sync(_network.Relay, ola, Ann);
-        Ann.Do(actions => actions.FollowDeclinedTakeover());
         _network.Sync(_network.Relay);
         Assert.Equal(ola.Roster.Head.Id, Ann.Roster.Head.Id);
         Assert.True(Ann.Replica.Parts.Forget.IsUndone);

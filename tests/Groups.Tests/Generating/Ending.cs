@@ -5,6 +5,8 @@ namespace Hhs.Groups.Tests;
 /// <summary>The law of progress: the keeper removes every hostile party while they go on. Then all members must read and write, and no write is lost.</summary>
 internal sealed class Ending(World world, HostileMoves hostile)
 {
+    private bool _hasRefusedChoice;
+
     public void Run()
     {
         foreach (var node in Network.Nodes) (node.IsFull, node.ClockError) = (false, TimeSpan.Zero);
@@ -29,11 +31,10 @@ internal sealed class Ending(World world, HostileMoves hostile)
         SyncAll();
 
         // A removal is the end: the removed parties go on, and keep their connections.
-        var (reign, declined) = (Head.Reign, DeclinedTerm);
+        var reign = Head.Reign;
         for (int moves = 0; moves < 8; moves++) hostile.Move(closes: false);
         SyncAll();
-        bool needsUser = DeclinedTerm != declined || Keeper.Replica.Condition.WithholdsRepair;
-        if (needsUser || (Head.Reign != reign && IsHonestTakeover(Head.Reign))) Run();
+        if (Head.Reign != reign && IsHonestTakeover(Head.Reign)) Run();
         else new Outcome(world, SyncAll).Check();
     }
 
@@ -43,9 +44,10 @@ internal sealed class Ending(World world, HostileMoves hostile)
 
     private Line Head => world[Keeper].Head;
 
-    private long? DeclinedTerm => Keeper.Replica.Parts.DroppedWrites.DeclinedTerm;
-
     private bool NeedsLiarsBase => Keeper.Replica.Parts.Loader.FirstChapter is null && world.Archive.Untrusted.Contains(Head.Bases.Last().Request.Id);
+
+    private bool HasLostBlocks => Network.Nodes.Any(node => node.Replica.Parts.Holdings.Next.Last is { } last
+        && !Network.Nodes.Any(other => other.Replica.Parts.Logs.Chapters.CopiesOf(last.ChapterId).Any(copy => copy.Reaches(last))));
 
     private bool CanAnyManagerWriteBase => world.Devices.Exists(device => device.Replica.Own.Right >= Right.Manage && device.Replica.Condition.IsCurrent);
 
@@ -79,7 +81,6 @@ internal sealed class Ending(World world, HostileMoves hostile)
     {
         var sealer = Network.Nodes.FirstOrDefault(node => node.Key == Head.Sealer);
         if (sealer is null || world[sealer].Head != Head) return "the sealer is on another line";
-        if (sealer.Replica.Condition.HasFork) return "the sealer has forked";
 
         // A hostile manager's base that does not load stops a device that needs it, until her removal makes another base due.
         bool awaitsRemoval = NeedsLiarsBase && Head.PowerOf(Head.Bases.Last().Request.Author) >= Right.Manage && CanAnyManagerWriteBase;
@@ -89,15 +90,13 @@ internal sealed class Ending(World world, HostileMoves hostile)
             : null;
     }
 
-    // One fork of an honest sealer must heal without the phrase. So must everything else, unless somebody has taken over.
-    // An owner who was away for thirty days leaves the repair to her user.
-    // So does a keeper who needs a liar's base that does not load, if no honest manager has a state from which to write another.
+    // The users' choices must heal an honest sealer's forks, unless an owner of its line does not count, or a seal has returned without its blocks.
+    // The phrase is also for the time after a takeover, and for a keeper who needs a liar's base that does not load, if no honest manager can write another.
     private void TakeOverIfEntitled(int attempt, string why)
     {
         world.Trace.Add($"  {why}");
-        var takeovers = world.Archive.Lines.Where(line => line.Seal is Takeover).ToList();
-        bool wasAway = Keeper.Replica.Parts.Takeovers.WithholdsRepair && Network.Elapsed > TimeSpan.FromDays(30);
-        Law.Require(takeovers.Count > 0 || wasAway || (NeedsLiarsBase && !CanAnyManagerWriteBase), "progress", $"without any takeover, {why}");
+        bool needsPhrase = world.Archive.Lines.Any(line => line.Seal is Takeover) || _hasRefusedChoice || HasLostBlocks;
+        Law.Require(needsPhrase || (NeedsLiarsBase && !CanAnyManagerWriteBase), "progress", $"without any takeover, {why}");
         if (attempt % 2 == 0) return;
         world.Count($"endings that need the phrase because {(why.Contains("is on", StringComparison.Ordinal) ? "a node is on another line" : why)}");
         world.MoveToNewRelay(Keeper);
@@ -118,18 +117,19 @@ internal sealed class Ending(World world, HostileMoves hostile)
 
     // A device that a hostile owner has captured needs a new invitation, which is a stated limit.
     private bool TrustsKeeper(TestNode device) =>
-        world[device].Head.RightOf(Keeper.Person!.Id) == Right.Own && !device.Replica.Parts.Doubts.Suspects(Keeper.Person.Id);
+        world[device].Head.RightOf(Keeper.Person!.Id) == Right.Own && !device.Replica.Parts.Doubts.Suspects(Keeper.Person.Id, device.Roster);
 
     // Connections that exist stay, so that no reconnection hides a stalled one.
     private void SyncAll()
     {
-        for (int round = 0; round < 2; round++)
+        for (int round = 0; round < 3; round++)
         {
             foreach (var device in world.Devices)
             {
                 Network.Connect(device, Keeper);
                 world.ConnectToSealer(device);
-                if (device != Keeper && device.Replica.Condition.IsAhead) device.Actions.FollowDeclinedTakeover();
+                if (device.Replica.Condition.IsApart && !world.Coalition.Keys.Contains(device.Roster.Sealer))
+                    _hasRefusedChoice |= !world.TryFollowSealer(device);
                 device.Advance();
             }
 

@@ -31,7 +31,7 @@ public sealed class GeneratorTests
         string line = node == world.Keeper || head != world[world.Keeper].Head ? string.Join(' ', seals) : "the keeper's line";
         return $"{node.Name}: {line}\n  in at {parts.Own.Reader?.In}, reads {parts.Reader.Chapter?.Start}/{parts.Reader.Final?.Place.Count}, "
             + $"has {parts.Holdings.First.Start} to {parts.Holdings.Next.Start}/{parts.Holdings.Progress.Next!.Count}, "
-            + $"{parts.Logs.Requests.List.Count} requests, {parts.Logs.Entries.List.Count} entries, {parts.Outbox.Count} writes, {parts.Logs.Forks.Open.Count} forks, "
-            + $"{parts.Doubts.Doubted.Count} doubts, ignores {parts.Sync.Peers.Count(peer => peer.IsIgnored)}";
+            + $"{parts.Logs.Requests.List.Count} requests, {parts.Logs.Entries.List.Count} entries, {parts.Outbox.Count} writes, "
+            + $"{(parts.Apartness.IsApart ? "apart, " : "")}{parts.Doubts.Doubted.Count()} doubts, ignores {parts.Sync.Peers.Count(peer => peer.IsIgnored)}";
     }
 }

@@ -30,7 +30,7 @@ internal sealed class HonestMoves(World world)
         var move = Dice.Weighted<Action<TestNode>>(
             (26, Write), (10, Give), (4, AddCard), (2, Recover), (8, Take), (6, Invite), (6, UseLink), (2, EndChapter), (3, Strike), (1, LoseDevice),
             (3, TakeOver), (8, Meet), (8, GoOffline), (5, Restart), (6, BackUpOrRestore), (2, SetClock), (1, EndDoubts), (9, TroubleRelay),
-            (6, Forget), (3, PassDays), (2, LoadNewestBase), (1, LoseRelay));
+            (6, Forget), (3, PassDays), (2, LoadNewestBase), (1, LoseRelay), (6, FollowSealer), (3, Resume), (7, Fork));
         world.Trace.Add($"{device.Name}: {move.Method.Name}");
         move(device);
         if (!Network.Nodes.Contains(device)) return;
@@ -164,8 +164,16 @@ internal sealed class HonestMoves(World world)
 
     private void LoadNewestBase(TestNode device)
     {
-        if (device.Replica.Condition.ContestedAuthor is not null || Dice.Chance(30)) device.Actions.LoadNewestBase();
+        if (device.Replica.Condition.ContestedAuthor is not null || Dice.Chance(30)) world[device].LoadNewestBase();
     }
+
+    private void FollowSealer(TestNode device)
+    {
+        var apart = Dice.Pick(world.Devices.Where(each => each.Replica.Condition.IsApart), device);
+        if (apart.Replica.Condition.IsApart) world.TryFollowSealer(apart);
+    }
+
+    private void Resume(TestNode device) => Dice.Pick(Network.Nodes.Where(node => node.Replica.Parts.Wait.IsWaiting), device).Resume();
 
     private void Meet(TestNode device)
     {
@@ -185,12 +193,53 @@ internal sealed class HonestMoves(World world)
     {
         if (!_backups.TryGetValue(node, out var backup) || Dice.Chance(40))
         {
-            _backups[node] = new(node.Store.Copy(), _snapshots.GetValueOrDefault(node), world[node].Outsiders, [.. world.Writes]);
+            _backups[node] = BackupOf(node);
             return;
         }
 
-        world.Trace.Add($"  {node.Name} is restored");
-        world.Count(node.Person is null ? "relays restored" : "devices restored");
+        Restore(node, backup, isNoticed: Dice.Chance(35));
+    }
+
+    // The sealer serves some of the devices, is restored, and then serves the others first.
+    private void Fork(TestNode device)
+    {
+        if (world.Kind == SealerKind.Honest || Network.Nodes.FirstOrDefault(node => node.Key == device.Roster.Sealer) is not { } sealer) return;
+        var witnesses = world.Devices.FindAll(_ => Dice.Chance(50));
+        var backup = BackupOf(sealer);
+        Serve(witnesses);
+        Restore(sealer, backup, isNoticed: Dice.Chance(20));
+        Serve([.. world.Devices.Except(witnesses)]);
+
+        void Serve(List<TestNode> devices)
+        {
+            foreach (var node in Network.Nodes) Network.Disconnect(node);
+            devices.ForEach(each => Network.Connect(each, sealer));
+            for (int left = Dice.Of(1, 2, 4); left > 0 && devices.Count > 0; left--)
+            {
+                Network.Settle();
+                var actor = Dice.Pick(devices);
+                var move = Dice.Weighted<Action<TestNode>>((8, Write), (2, Give), (2, Take), (1, MakeHeir), (1, EndChapter), (1, ForgetOn));
+                world.Trace.Add($"  {actor.Name}: {move.Method.Name}");
+                move(actor);
+                actor.Advance();
+            }
+
+            Network.Settle();
+            Network.Skip(TimeSpan.FromSeconds(Dice.Of(0, 40)));
+        }
+    }
+
+    private void MakeHeir(TestNode device) => Give(device, Dice.Of("bob", "cat", "xia"), Right.Own, withPhrase: true);
+
+    private void ForgetOn(TestNode device) => device.Actions.Forget();
+
+    private Backup BackupOf(TestNode node) => new(node.Store.Copy(), _snapshots.GetValueOrDefault(node), world[node].Outsiders, [.. world.Writes]);
+
+    private void Restore(TestNode node, Backup backup, bool isNoticed)
+    {
+        if (isNoticed) node.Environment.Waits.Declare();
+        world.Trace.Add($"  {node.Name} is restored{(isNoticed ? ", and notices it" : "")}");
+        world.Count($"{(node.Person is null ? "relays" : "devices")} restored{(isNoticed ? "" : " unnoticed")}");
         world.Writes.RemoveAll(write => write.Device == node && !backup.Writes.Contains(write));
         _snapshots.Remove(node);
         world[node].Restore(backup.Store.Copy(), backup.Snapshot, backup.Outsiders);

@@ -47,7 +47,9 @@ internal sealed class LastForgetting(World world, Action sync)
 
     private void LoadTrueBase(TestNode device)
     {
-        device.Do(actions => actions.LoadNewestBase());
+        world[device].LoadNewestBase();
+        device.Advance();
+        world.Network.Settle();
         bool isTrue = !world.Archive.Untrusted.Contains(Head.Bases.Last().Request.Id);
         Law.Require(!isTrue || !world[device].IsMisled, "agreement", $"the newest base does not help {device.Name}");
     }

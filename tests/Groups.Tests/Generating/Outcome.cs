@@ -44,7 +44,7 @@ internal sealed class Outcome(World world, Action sync)
     private void CheckMember(TestNode device, List<TestNode> members)
     {
         var (parts, condition) = (device.Replica.Parts, device.Replica.Condition);
-        Law.Require(condition is { IsCurrent: true, IsHoldingBack: false, HasFork: false, Requests: 0 }, "progress", $"{device.Name} is stuck");
+        Law.Require(condition is { IsCurrent: true, IsHoldingBack: false, IsApart: false, Requests: 0 }, "progress", $"{device.Name} is stuck");
         Law.Require(parts.Reader.Final!.Place == world.Keeper.Replica.Parts.Reader.Final!.Place, "progress", $"{device.Name} is behind");
         if (!world[device].IsMisled) Law.Require(device.Pending.Count == 0, "progress", $"{device.Name} still shows a pending write");
 

@@ -72,7 +72,7 @@ internal sealed class World
 
         new Ending(this, hostile).Run();
         Count("roster seals", Archive.Lines.Count);
-        Count("repairs", Archive.Lines.Count(line => line.Seal is Takeover { IsRepair: true }));
+        Count("repairs of hostile devices", Archive.Lines.Count(line => line.Seal is Takeover { IsRepair: true }));
         Count("takeovers by phrase", Archive.Lines.Count(line => line.Seal is Takeover { IsRepair: false }));
         Count("hostile requests sealed", Archive.Lines.Count(line => Archive.Untrusted.Contains(line.Request.Id)));
         Count("bases with now", Archive.Lines.Count(line => line.Request.Body is Request.Base { IsNow: true }));
@@ -120,6 +120,16 @@ internal sealed class World
         owner.Advance();
         Network.Connect(owner, relay);
         return relay;
+    }
+
+    /// <summary>Lets the user of a device that is apart choose the sealer's line. Returns false if the device refuses.</summary>
+    public bool TryFollowSealer(TestNode device)
+    {
+        var why = device.Actions.FollowSealer().Error;
+        Trace.Add($"  {device.Name} follows the sealer {why?.Detail}");
+        Count(why is null ? "choices of the sealer's line" : "refused choices of the sealer's line");
+        device.Advance();
+        return why is null;
     }
 
     /// <summary>Lets days pass. Each node runs once a day, with the connections that it has.</summary>

@@ -8,22 +8,6 @@ public sealed class LineTests
     private readonly TestNetwork _network = TestNetwork.Started();
 
     [Fact]
-    public void A_relay_that_knows_of_its_fork_seals_nothing_until_the_repair()
-    {
-        var (bob, eve) = (_network.Join("bob1"), _network.Join("eve1"));
-        _network.Disconnect(Ann);
-        Fork(bob, eve);
-        _network.Sync(Relay, bob, eve);
-        eve.Take("x");
-        _network.Settle();
-        Assert.DoesNotContain("x", eve.FinalSeats.Keys);
-
-        _network.Sync(Relay, Ann);
-        _network.PutBack();
-        Assert.Equal(["bob1", "eve1", "x"], eve.FinalSeats.Keys);
-    }
-
-    [Fact]
     public void A_restored_relay_seals_nothing_while_a_slow_device_delivers_its_later_seal()
     {
         var bob = _network.Join("bob1");
@@ -47,48 +31,6 @@ public sealed class LineTests
     }
 
     [Fact]
-    public void The_sealer_chooses_between_two_owners_repairs()
-    {
-        var bob = _network.Join("bob1", Right.Own);
-        Fork(bob, Ann);
-        Repair(ForkOf(Ann, bob), Ann, bob);
-        Assert.NotEqual(Ann.Roster.Head.Id, bob.Roster.Head.Id);
-        _network.Sync(Relay, Ann, bob);
-        _network.PutBack();
-        Assert.All([Ann, bob], node => Assert.Equal(["ann1", "bob1"], node.FinalSeats.Keys));
-    }
-
-    [Fact]
-    public void A_device_leaves_no_repair_after_which_the_sealer_has_sealed()
-    {
-        var bob = _network.Join("bob1", Right.Own);
-        var backup = Relay.Store.Copy();
-        Fork(bob, Ann);
-        Repair(ForkOf(Ann, bob), Ann, bob);
-        foreach (var owner in new[] { Ann, bob })
-        {
-            Relay.Restart(backup.Copy());
-            _network.Sync(Relay, owner);
-        }
-
-        var head = Ann.Roster.Head;
-        ShowLine(bob, to: Ann);
-        Assert.Same(head, Ann.Roster.Head);
-    }
-
-    [Fact]
-    public void A_repair_of_an_old_fork_undoes_no_takeover()
-    {
-        var bob = _network.Join("bob1", Right.Own);
-        Fork(bob, Ann);
-        var fork = ForkOf(Ann, bob);
-        Ann.TakeOver(Relay);
-        Repair(fork, bob);
-        ShowLine(bob, to: Ann);
-        Assert.Equal(1, Ann.Roster.Term.Number);
-    }
-
-    [Fact]
     public void The_sealer_alone_undoes_no_final_write_by_ending_its_chapter_before_it()
     {
         var (mia, bob) = (_network.Join("mia1", Right.Manage), _network.Join("bob1"));
@@ -101,7 +43,7 @@ public sealed class LineTests
         _network.Sync(Relay, mia);
 
         _network.Sync(Relay, bob);
-        Assert.True(bob.Replica.Condition.HasFork);
+        Assert.True(bob.Replica.Condition.IsApart);
         Assert.Equal(["b"], bob.FinalSeats.Keys);
     }
 
@@ -128,7 +70,7 @@ public sealed class LineTests
         var ending = new RosterSeal(roster.Line.Count, roster.Head.Id, 0, seal.After, group, request.Id);
         var block = Block.Of(GroupEntry.Sign(group, ending, Relay.Secret.Signing), [request]);
         Assert.Equal(GroupLogs.BadSignature, new SideLine(roster.UpTo(roster.Head.Number)).TryAdd(block));
-        Assert.Equal(GroupLogs.BadSignature, ChooserOf(Ann).TryExtend(block));
+        Assert.Equal(GroupLogs.BadSignature, Ann.Replica.Parts.Lines.TryExtend(block, isOfSealer: true));
     }
 
     [Fact]
@@ -149,7 +91,7 @@ public sealed class LineTests
         _network.Disconnect(eve);
         eve.TakeOver(eve);
         Relay.Replica.Parts.Logs.Requests.AddLost(Sign(Ann, TakeOf(eve)));
-        Assert.NotNull(ChooserOf(Relay).TryExtend(eve.Replica.RosterLog.BlockAt(Relay.Roster.Line.Count)));
+        Assert.NotNull(Relay.Replica.Parts.Lines.TryExtend(eve.Replica.RosterLog.BlockAt(Relay.Roster.Line.Count), isOfSealer: false));
     }
 
     [Fact]
@@ -347,48 +289,17 @@ public sealed class LineTests
 
     private static GroupEntry TipSealOf(TestNode node) => node.Replica.Parts.Logs.Chapters.Of(node.Roster.Present).TipSeal!;
 
-    private static (GroupEntry One, GroupEntry Other) ForkOf(TestNode one, TestNode other) => (TipSealOf(one), TipSealOf(other));
-
-    private static void Repair((GroupEntry One, GroupEntry Other) fork, params TestNode[] owners)
-    {
-        foreach (var owner in owners)
-        {
-            owner.Replica.Parts.Logs.Forks.Compare(fork.One, fork.Other);
-            owner.Advance();
-        }
-    }
-
-    private static LineChooser ChooserOf(TestNode node)
-    {
-        var parts = node.Replica.Parts;
-        return new(parts.Logs, parts.Own, parts.Doubts, parts.Joining, parts.DroppedWrites, parts.Absence);
-    }
-
     // Only one of the two decides, so the outcome does not depend on who is first.
     private static void ShowLine(TestNode from, TestNode to)
     {
         var side = new SideLine(from.Roster.UpTo(0));
         foreach (var seal in from.Roster.Line.Skip(1)) Assert.Null(side.TryAdd(from.Replica.RosterLog.BlockAt(seal.Number)));
-        ChooserOf(to).Consider(side, TipSealOf(from));
+        to.Replica.Parts.Lines.Consider(side, isOfSealer: false);
     }
 
     private static GroupEntry Sign(TestNode author, EntryBody body) => GroupEntry.Sign(author.Replica.Id, body, author.Person!.Phrase.Signing);
 
     private Removal.Take TakeOf(TestNode node) => new([new(node.Person!.Id, Relay.Roster.FindMember(node.Person.Id)!.Admitted, Right.None)]);
-
-    // Each device takes the seat of its name, on a branch of its own.
-    private void Fork(params TestNode[] devices)
-    {
-        var backup = Relay.Store.Copy();
-        foreach (var device in devices)
-        {
-            Relay.Restart(backup.Copy());
-            device.Take(device.Name);
-            _network.Sync(Relay, device);
-        }
-
-        _network.Disconnect(Relay);
-    }
 
     private void TakeOverAtInventedSeal(TestNode owner, long term)
     {

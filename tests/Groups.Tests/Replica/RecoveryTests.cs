@@ -2,60 +2,10 @@ using Hhs.Model;
 
 namespace Hhs.Groups.Tests;
 
-/// <summary>Owners who were away, and the cards and writes that a takeover has undone.</summary>
+/// <summary>The cards and writes that a takeover has undone.</summary>
 public sealed class RecoveryTests
 {
     private readonly TestNetwork _network = TestNetwork.Started();
-
-    [Theory]
-    [InlineData(29, true), InlineData(31, false)]
-    public void An_owners_device_repairs_by_itself_only_after_a_short_absence(int days, bool repairs)
-    {
-        var (bob, backup) = (_network.Join("bob1"), Relay.Store.Copy());
-        _network.Disconnect(Ann);
-        Ann.Advance();
-        bob.Take("b");
-        _network.Wait(TimeSpan.FromDays(days));
-
-        // The restored relay makes Ann's device look up to date, before Bob shows the fork.
-        Relay.Restart(backup);
-        Ann.Take("a");
-        _network.Sync(Relay, Ann);
-        Ann.Restart();
-        _network.Sync(Relay, Ann, bob);
-
-        Assert.Equal(repairs ? 2 : 1, Ann.Roster.Reigns.Count);
-        Assert.Equal(!repairs, TroublesOf(Ann).Any(trouble => trouble.Text.Contains("away for thirty days", StringComparison.Ordinal)));
-        if (!repairs) TestNetwork.RequireDone(Ann.TakeOver(Relay));
-        _network.PutBack();
-        Assert.Equal(["a", "b"], Ann.FinalSeats.Keys);
-    }
-
-    [Theory]
-    [InlineData(false), InlineData(true)]
-    public void An_owners_device_that_was_idle_or_has_caught_up_is_not_stale(bool wasAway)
-    {
-        var mia = _network.Join("mia1", Right.Manage);
-        if (wasAway) _network.Disconnect(Ann);
-        Ann.Advance();
-        for (int visit = 0; visit < 2; visit++)
-        {
-            _network.Wait(TimeSpan.FromDays(20));
-            if (wasAway) _network.Invite(mia);
-        }
-        _network.Sync(Relay, Ann);
-        var backup = Relay.Store.Copy();
-        _network.Disconnect(mia);
-        Ann.Take("a");
-        _network.Settle();
-        Relay.Restart(backup);
-        mia.Take("m");
-        _network.Sync(Relay, mia);
-
-        _network.Sync(Relay, Ann);
-        _network.PutBack();
-        Assert.Equal(["a", "m"], mia.FinalSeats.Keys);
-    }
 
     [Fact]
     public void Members_who_cannot_supply_a_restored_relays_missing_chapter_say_so_until_an_owner_comes()

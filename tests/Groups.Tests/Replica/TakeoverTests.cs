@@ -24,29 +24,6 @@ public sealed class TakeoverTests
     }
 
     [Fact]
-    public void An_owners_device_repairs_a_fork_and_the_undone_write_counts_once()
-    {
-        var network = TestNetwork.Started();
-        var (ann, bob) = (network.Ann, network.Join("bob1"));
-        var backup = network.Relay.Store.Copy();
-        network.Disconnect(ann);
-        bob.Take("b");
-        network.Settle();
-        network.Relay.Restart(backup);
-        network.Connect(ann, network.Relay);
-        ann.Take("a");
-        network.Settle();
-
-        network.Connect(bob, network.Relay);
-        network.Wait(TimeSpan.FromMinutes(1));
-        network.PutBack();
-
-        Assert.Equal(2, ann.Roster.Reigns.Count);
-        Assert.All([ann, bob], node => Assert.Equal(["a", "b"], node.FinalSeats.Keys));
-        Assert.Empty(bob.Review);
-    }
-
-    [Fact]
     public void An_owner_moves_the_group_to_a_new_relay_and_a_lost_removal_is_sealed_again()
     {
         var network = TestNetwork.Started();

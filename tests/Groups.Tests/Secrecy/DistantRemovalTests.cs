@@ -23,7 +23,8 @@ public sealed class DistantRemovalTests
         _network.Disconnect(mia);
         if (restarts) bob.Restart();
         Write(bob);
-        var written = Relay.Replica.Parts.Logs.Entries.List.Entries.Where(entry => entry.Body is ChapterEntry.Transaction);
+        var blocks = Relay.Roster.Chapters.SelectMany(chapter => Relay.Replica.Parts.Logs.Chapters.Of(chapter).AllEntries());
+        var written = blocks.Where(entry => entry.Body is ChapterEntry.Transaction);
         Assert.DoesNotContain(written, entry => TransactionCipher.TryDecrypt(entry, keyOfEve) is not null);
 
         _network.Sync(Relay, Ann);
@@ -31,7 +32,7 @@ public sealed class DistantRemovalTests
     }
 
     [Fact]
-    public void A_guest_who_was_removed_on_the_other_branch_of_a_fork_reads_nothing_by_her_link_after_the_repair()
+    public void A_guest_who_was_removed_on_the_other_branch_of_a_fork_reads_nothing_by_her_link()
     {
         var (bob, mia) = (_network.Join("bob1", Right.Manage), _network.Join("mia1", Right.Manage));
         var (link, eve) = (_network.Invite(Ann), _network.AddDevice("eve1"));
@@ -44,6 +45,8 @@ public sealed class DistantRemovalTests
         _network.Sync(bob, mia);
         _network.Disconnect(mia);
         _network.Sync(Relay, Ann);
+        eve.Restart(new());
+        eve.Actions.Join(link, eve.Cards);
         _network.Sync(Relay, eve);
         Write(bob);
         Assert.True(eve.Replica.Own.IsIn);
@@ -72,8 +75,8 @@ public sealed class DistantRemovalTests
         _network.Sync(bob, mia);
         Write(bob);
 
-        Assert.True(bob.Replica.Condition.HasFork);
-        Assert.Contains(Relay.Replica.Parts.Logs.Entries.List.Entries, entry => entry.Body is ChapterEntry.Transaction);
+        Assert.NotEqual(mia.Roster.Head.Id, bob.Roster.Head.Id);
+        Assert.Equal((0, "secret"), (bob.Roster.Present.Index, Assert.Single(bob.FinalSeats.Keys)));
     }
 
     [Theory]

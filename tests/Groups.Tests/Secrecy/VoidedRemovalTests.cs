@@ -35,22 +35,11 @@ public sealed class VoidedRemovalTests
         Assert.DoesNotContain(written, entry => TransactionCipher.TryDecrypt(entry, keyOfEve) is not null);
 
         _network.Sync(Relay, Ann);
+        _network.FollowSealer();
+        Assert.Empty(Ann.Seats);
+        Ann.Do(actions => actions.EndChapter());
+        _network.Sync(Relay);
         Assert.Equal(["secret"], Ann.FinalSeats.Keys);
-    }
-
-    [Fact]
-    public void A_device_that_changes_to_another_branch_has_the_proof_of_the_fork_without_any_peer()
-    {
-        var bob = _network.Join("bob1", Right.Read);
-        var (backup, before) = (Relay.Store.Copy(), Ann.Store.Copy());
-        _network.Invite(Ann);
-        Relay.Restart(backup);
-        Ann.Restart(before);
-        _network.Sync(Relay, Ann);
-        _network.Invite(Ann);
-
-        bob.Replica.Parts.Logs.Switch([(Relay.Replica.RosterLog.BlockAt(Relay.Roster.Head.Number), Relay.Roster.Head)]);
-        Assert.True(bob.Replica.Condition.HasFork);
     }
 
     [Theory]
@@ -88,7 +77,7 @@ public sealed class VoidedRemovalTests
 
     [Theory]
     [InlineData(false), InlineData(true)]
-    public void A_demotion_outlasts_a_repair_that_undoes_the_promotion_before_it_but_spares_a_new_one(bool isPromotedAgain)
+    public void A_demotion_outlasts_a_choice_that_undoes_the_promotion_before_it_but_spares_a_new_one(bool isPromotedAgain)
     {
         var (ola, bob) = (_network.Join("ola1", Right.Own), _network.Join("bob1"));
         var backup = Relay.Store.Copy();
@@ -99,12 +88,9 @@ public sealed class VoidedRemovalTests
         _network.Sync(Relay, Ann);
         _network.Invite(Ann);
         if (isPromotedAgain) TestNetwork.RequireDone(Ann.Do(actions => actions.Give(bob.Person!.Id, Right.Manage, [])));
-        Ann.Replica.Parts.Logs.Forks.Compare(FirstOwnSealOf(Ann, ola), FirstOwnSealOf(ola, Ann));
-        Ann.Advance();
-        _network.Sync(Relay);
 
         _network.Sync(Relay, ola);
-        Assert.Equal(Ann.Key, ola.Roster.Reigns[1].Author);
+        _network.FollowSealer();
         Assert.Equal(isPromotedAgain ? Right.Manage : Right.Read, Relay.Roster.RightOf(bob.Person!.Id));
     }
 
@@ -127,9 +113,6 @@ public sealed class VoidedRemovalTests
     private TestNode Ann => _network.Ann;
 
     private TestNode Relay => _network.Relay;
-
-    private static GroupEntry FirstOwnSealOf(TestNode node, TestNode other) =>
-        node.Replica.RosterLog.SealOf(node.Roster.Line.First(seal => !other.Roster.Has(seal.Id)))!;
 
     // Returns a device that has the unsealed strike, and is offline.
     private TestNode WitnessStrike(TestNode author, TestNode stolen)

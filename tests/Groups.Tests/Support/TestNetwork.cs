@@ -95,6 +95,13 @@ internal sealed class TestNetwork : IRandomSource
         Wait(TimeSpan.FromMinutes(1));
     }
 
+    /// <summary>Lets the user of each device that is apart choose the sealer's line.</summary>
+    public void FollowSealer()
+    {
+        foreach (var device in _nodes.FindAll(node => node.Replica.Condition.IsApart)) RequireDone(device.Do(actions => actions.FollowSealer()));
+        Wait(TimeSpan.FromMinutes(1));
+    }
+
     /// <summary>Lets each member put the undone seats back that were hers.</summary>
     public void PutBack()
     {

@@ -6,10 +6,10 @@ internal static class GroupCommand
     public static Command Make() => new("group", "Show, erase, move or upgrade a group ('hhs create group'). Its other commands are those of a space")
     {
         GroupStatusCommand.Make(),
-        GroupRepairCommands.Forget(),
-        GroupRepairCommands.TakeOver(),
-        GroupRepairCommands.EndDoubts(),
-        GroupRepairCommands.Reload(),
+        GroupTroubleCommands.Forget(),
+        GroupTroubleCommands.TakeOver(),
+        GroupTroubleCommands.EndDoubts(),
+        GroupTroubleCommands.Reload(),
         GroupResumeCommand.Make(),
         GroupUpgradeCommands.Upgrade(),
         GroupUpgradeCommands.Copy(),

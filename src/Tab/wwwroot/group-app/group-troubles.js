@@ -15,10 +15,10 @@ const TellOperator = 'Tell the person who runs the site.';
 
 /** @type {Record<GroupTrouble['kind'], (group: Group, trouble: GroupTrouble) => Child>} */
 const notices = {
-  ahead,
+  apart,
   behind: group => notice('The server is catching up',
     h('p', {}, 'It lacks a part of the group, and gets it back when a manager opens the app. Your changes wait, and are not lost.'),
-    repair(group)),
+    takeOver(group)),
   contested,
   doubts,
   full,
@@ -28,9 +28,6 @@ const notices = {
   needsUpgrade: () => null,   // upgradeNotice has it
   notAdmitted: () => notice('The group has lost your admission',
     h('p', {}, 'That can happen when it moves to a new server. The app asks again by itself. If this stays, ask a manager for a new link.')),
-  paused: group => notice('The group is paused',
-    h('p', {}, 'The server has lost track of the latest changes. An owner’s device repairs that when it is online. Your changes wait, and are not lost.'),
-    repair(group)),
   sealerAway: () => null,   // the header counts the waiting changes, and the notices of the connection and of a move say why
   sealerLeft: (group, { people }) => notice('The group depends on a removed device',
     h('p', {}, `A device of ${namesOf(group, people)} still saves all changes, and could stop the group. Let the server do that.`),
@@ -72,12 +69,13 @@ function removalNotice(group) {
 }
 
 /** @param {Group} group */
-function ahead(group) {
-  const giveUp = () => confirm('Give up these changes for good?') && group.space.reload({ lose: true });
-  return notice('The group lacks changes that this device has',
-    h('p', {}, 'An owner has gone on from a device that was not up to date. Only an owner can bring the missing changes back.'),
-    phraseForm(group, 'Bring them back', words => move(group, words)),
-    button('Give them up', giveUp));
+function apart(group) {
+  return notice('The server lacks changes that this device has',
+    h('p', {}, 'It has gone on without them, as after a restore. Your new changes wait. If you go on with the server, you can put the missing ones back.'),
+    button('Go on with the server', () => group.space.reload({ lose: true }), 'button'),
+    group.isOwner && folded('Or keep this device’s version',
+      h('p', {}, 'That undoes all that the others have changed since. They can put it back.'),
+      phraseForm(group, 'Go on from this device', words => move(group, words))));
 }
 
 /**
@@ -112,7 +110,7 @@ function full(group, { text }) {
 }
 
 /** @param {Group} group */
-function repair(group) {
+function takeOver(group) {
   return group.isOwner && folded('If this lasts',
     h('p', {}, 'Let the server go on from this device. Use the one that is most up to date: members must put back what it lacks.'),
     phraseForm(group, 'Go on from this device', words => move(group, words)));

@@ -87,10 +87,10 @@ internal sealed class HostileMoves(World world)
         puppet.Send(MessageCodec.WriteBlocks(isAnswer: false, [block.Bytes]));
     }
 
-    // It only passes on what exists: a line, a fork, and old entries.
+    // It only passes on what exists: a line and old entries.
     private void Spread(Puppet puppet, Line line, ChapterPlace place)
     {
-        puppet.Show(line, place, fork: _seals.PickFork(line));
+        puppet.Show(line, place);
         puppet.Send(MessageCodec.WriteUnsealed([Dice.Pick(Archive.Entries).Bytes, Dice.Pick(Archive.Entries).Bytes]));
         puppet.AskFor(line);
     }

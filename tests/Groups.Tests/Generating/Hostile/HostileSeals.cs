@@ -31,8 +31,8 @@ internal sealed class HostileSeals(World world)
         return Block.Of(Coalition.Sign(new Takeover(at.Number + 1, at.Id, Now, Last(place), sealer, term, fork), author), []);
     }
 
-    /// <summary>Returns a fork that some sealer has signed, mostly the line's, or null.</summary>
-    public Fork? PickFork(Line at)
+    // Returns a fork that some sealer has signed, mostly the line's, or null.
+    private Fork? PickFork(Line at)
     {
         var seals = world.Archive.Lines.Skip(1).Select(line => line.Block!).Concat(world.Archive.ChapterBlocks).Select(block => block.Seal).ToList();
         var forks = seals.SelectMany(one => seals.Select(other => Fork.Of(one, other))).OfType<Fork>();

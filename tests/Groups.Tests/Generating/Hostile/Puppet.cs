@@ -24,8 +24,7 @@ internal sealed class Puppet
     /// <param name="line">The line.</param>
     /// <param name="place">The place.</param>
     /// <param name="further">A last block of the roster, which may be invalid.</param>
-    /// <param name="fork">A fork to pass on.</param>
-    public void Show(Line line, ChapterPlace place, Block? further = null, Fork? fork = null)
+    public void Show(Line line, ChapterPlace place, Block? further = null)
     {
         (_roster, _place) = ([.. line.Seals.Select(each => each.Block).Append(further).OfType<Block>()], place);
         var head = _roster.LastOrDefault();
@@ -35,7 +34,7 @@ internal sealed class Puppet
             Takeover = _roster.FindLast(block => block.Seal.Body is Takeover)?.Seal,
             ChapterSeal = Archive.BlocksUpTo(place).LastOrDefault()?.Seal,
             FirstChapter = _world.Dice.Chance(12) ? line.Chapter.Number : 0,
-            Forks = fork is null ? [] : [fork],
+            Refused = _world.Dice.Chance(5) ? Target.Replica.Parts.Holdings.Progress : null,
             IsFull = _world.Dice.Chance(3),
             HasDeclined = _world.Dice.Chance(3),
         }));

@@ -24,7 +24,6 @@ internal sealed class DropAudit(World world, TestNode node)
         if (_dropped.Count == 0) return;
 
         world.Trace.Add($"  {node.Name} drops {string.Join(' ', _dropped.Select(chapter => $"{chapter.Number}{(head.Has(chapter) ? "" : "'")}"))}");
-        Law.Require(Parts.Logs.Forks.Open.Count == 0, "progress", $"{node.Name} drops during a fork");
         int[] starts = [.. _dropped.Where(head.Has).Select(chapter => chapter.Number).DefaultIfEmpty(-1)];
         _dropped.Clear();
         CheckReason(head, starts.Min());

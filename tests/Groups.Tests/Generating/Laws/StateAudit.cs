@@ -2,13 +2,13 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Groups.Tests;
 
-/// <summary>The laws of agreement, rules and finality for one device: its final state is the true one, and goes back only for a takeover.</summary>
+/// <summary>The laws of agreement, rules and finality for one device: its final state is the true one, and goes back only on a person's word.</summary>
 internal sealed class StateAudit(World world, TestNode node)
 {
     private readonly HashSet<ContentHash> _beforeOrigin = [], _falseOrigins = [];
     private (ChapterPlace? Place, GroupState? State) _checked;
     private Origin? _origin;
-    private bool _mayGoBack, _wasMisled;
+    private bool _mayGoBack, _wasMisled, _hasSkipped;
 
     /// <summary>True if the device has replaced its state by a base, or has had a false one.</summary>
     public bool HasLoadedAgain { get; private set; }
@@ -29,7 +29,7 @@ internal sealed class StateAudit(World world, TestNode node)
         Parts.Reader.Replaced += (_, _) => NoteLoading();
     }
 
-    public void OnTakeover() => _mayGoBack = true;
+    public void AllowGoingBack() => _mayGoBack = true;
 
     public void Forget() => (_checked, _origin) = (default, null);
 
@@ -43,11 +43,11 @@ internal sealed class StateAudit(World world, TestNode node)
             HasLoadedAgain |= isMisled;
             if (!isMisled) CheckAgreement(final);
             if (_checked.Place is { } earlier && !_mayGoBack && !_wasMisled && !isMisled)
-                Law.Require(Follows(final.Place, earlier), "finality", $"{node.Name} has gone back without a takeover");
-            (_checked, _wasMisled) = ((final.Place, final.State), isMisled);
+                Law.Require(Follows(final.Place, earlier) || IsForkHidden(final.Place, earlier), "finality", $"{node.Name} has gone back by itself");
+            (_checked, _wasMisled, _hasSkipped) = ((final.Place, final.State), isMisled, false);
         }
 
-        if (Parts.Reader.IsCurrent) _mayGoBack = false;
+        if (Parts.Reader.IsCurrent && !Parts.Loader.MustSkip) _mayGoBack = false;
     }
 
     private GroupParts Parts => node.Replica.Parts;
@@ -58,9 +58,7 @@ internal sealed class StateAudit(World world, TestNode node)
         if (Parts.Loader.Origin is not { } origin || origin.File == _origin?.File) return;
         HasLoadedAgain |= _origin is not null;
         if (_origin is not null) world.Count("states given up for a base");
-
-        // A restored or hostile sealer's fork leaves no proof in a dropped chapter. A device then leaves its branch for the base.
-        _mayGoBack |= world.Kind != SealerKind.Honest && _origin is not null && Parts.Logs.Forks.Open.Count == 0;
+        _hasSkipped = true;
         Note(origin);
     }
 
@@ -95,6 +93,17 @@ internal sealed class StateAudit(World world, TestNode node)
         var shown = node.Final!["Seats"]!.Items.Select(item => $"{item.Key} {item.Value.Text("by")} {item.Value.Text("note")}").Order(StringComparer.Ordinal);
         Law.Require(shown.SequenceEqual(truth.Seats.Values.Select(seat => $"{seat.Seat} {seat.By} {seat.Note}")), "agreement", $"{node.Name} has other items");
         Law.Require(final.State.Numbers.ToHashSet().SetEquals(truth.Numbers), "agreement", $"{node.Name} has judged other writes");
+    }
+
+    // Behind a dropped chapter, only the numbers show a fork. They miss it if each author of an undone write has written again, which is a stated limit.
+    private bool IsForkHidden(ChapterPlace place, ChapterPlace earlier)
+    {
+        var end = world.Archive[place.ChapterId].Chapters.Select(chapter => chapter.Seal?.Ending).FirstOrDefault(last => last?.ChapterId == earlier.ChapterId);
+        var numbers = world.Truth.At(place).Numbers;
+        if (!_hasSkipped || !(end?.Count > earlier.Count)) return false;
+        if (world.Truth.At(earlier).Numbers.Any(each => each.Value > numbers.GetValueOrDefault(each.Key))) return false;
+        world.Count("forks hidden behind a base");
+        return true;
     }
 
     private bool Follows(ChapterPlace place, ChapterPlace earlier)

@@ -1,5 +1,6 @@
 using Hhs.Model;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 
 namespace Hhs.Groups.Tests;
 
@@ -55,9 +56,16 @@ internal sealed class Witness
         _node.Restart(backup, snapshot);
     }
 
+    public void LoadNewestBase()
+    {
+        if (_node.Actions.LoadNewestBase().Error is null) _state.AllowGoingBack();
+    }
+
     private Archive Archive => _world.Archive;
 
     private GroupLogs Logs => _node.Replica.Parts.Logs;
+
+    private bool HasChosen => _node.Replica.Parts.Reader.Choice.IsMade;
 
     private void OnOpened()
     {
@@ -66,6 +74,8 @@ internal sealed class Witness
         _state.OnOpened();
         _node.Replica.Parts.Reader.Judged += (write, _, verdict, _) => OnceLive.UnionWith(verdict.IsLive ? [write.Id] : []);
         Logs.Switched += (_, _) => OnSwitched();
+        Logs.Leaving += _state.AllowGoingBack;
+        if (HasChosen) _state.AllowGoingBack();
     }
 
     private void OnAppend(string log, byte[] record)
@@ -94,7 +104,7 @@ internal sealed class Witness
             return;
         }
 
-        if (line.Seal is Takeover) CheckTakeover(line);
+        if (line.Seal is Takeover { IsRepair: false } && !HasChosen) CheckTakeover(line);
         var leaving = Logs.Requests.Removals.SelectMany(removal => RemovalRules.SubjectsOf(_node.Roster, removal));
         (Outsiders, Head) = (Outsiders.See(line, left: null, HasJoined(Head) ? leaving : []), line);
     }
@@ -102,7 +112,7 @@ internal sealed class Witness
     private void OnSwitched()
     {
         var (left, line) = (Head, _switchingTo!);
-        if (line.Reign == left.Reign && _node.Final is not null) CheckChangeOfBranch(line);
+        if (HasChosen || (_node.Person is null && left.Sealer != _node.Key && !Outbids(line))) CheckChoice(line);
         else if (_node.Person is null || _node.Final is not null) CheckTakeover(line);
 
         // A newcomer has seen only the line that admits her.
@@ -115,33 +125,32 @@ internal sealed class Witness
 
     private bool HasJoined(Line line) => line.Roles.ContainsKey(_node.Key);
 
-    // An owner's device may repair from the other branch of a fork, if only that has writes which cannot be sent again.
-    private void CheckChangeOfBranch(Line line)
+    private void CheckChoice(Line line)
     {
-        var bases = line.Bases.Where(each => !Head.Has(each.Chapter));
-        long old = _node.Environment.Seconds() - Retention.Period;
-        bool hasDropped = bases.Any(each => each.Request.Body is Request.Base { IsNow: true } || each.Seal!.Time <= old);
-        Law.Require(hasDropped && Head.PowerOf(_node.Key) == Right.Own, "finality", "a node has left its branch without a takeover");
-        _world.Count("owners' changes of branch");
-        _state.OnTakeover();
+        var owners = line.Rights.Keys.Where(person => line.RightOf(person) == Right.Own);
+        Law.Require(owners.All(owner => Counts(owner, line)), "finality", $"{_node.Name} has chosen a line with an owner who does not count");
     }
 
     private void CheckTakeover(Line line)
     {
-        var author = line.Request.Author;
-        Law.Require(line.Seal is Takeover && Head.PowerOf(author) == Right.Own, "finality", "a node has gone back without a present owner");
-        bool isOutsider = Outsiders.Keys.ContainsKey(author) || Outsiders.Owners.Contains(Head.PersonOf(author));
-        Law.Require(!isOutsider || _node.Person is null, "finality", "an owner whom the device saw removed has taken it over");
-        if (line.Seal is Takeover { IsRepair: false })
-        {
-            Law.Require(line.Term.Number > Head.Term.Number || (line.Term.Number == Head.Term.Number && line.Id < Head.Term.Id), "finality", "a lower term wins");
-        }
-        else if (!line.Has(Head.Reign))
-        {
-            Law.Require(Head.Seal is Takeover { IsRepair: true } && line.Has(Head.Before.Reign), "finality", "a repair has undone a sealed takeover");
-        }
+        Law.Require(Outbids(line), "finality", $"{_node.Name} has gone back without a takeover of a higher term");
+        Law.Require(Counts(line.Request.Author, line), "finality", $"{_node.Name} follows the takeover of an owner who does not count");
+        if (Head.RightOf(line.Request.Author) < Right.Own) _world.Count("takeovers of heirs");
+        _state.AllowGoingBack();
+    }
 
-        _state.OnTakeover();
+    private bool Outbids(Line line) => line.Seal is Takeover { IsRepair: false }
+        && (line.Term.Number > Head.Term.Number || (line.Term.Number == Head.Term.Number && line.Id < Head.Term.Id));
+
+    // A present owner whom the device has not seen removed, or the heir of one. Each grant is older than the line's end, so the search ends.
+    private bool Counts(KeyId person, Line line, int before = int.MaxValue)
+    {
+        if (Head.RightOf(person) == Right.Own) return _node.Person is null || !(Outsiders.Keys.ContainsKey(person) || Outsiders.Owners.Contains(person));
+        bool wasTaken = Head.Seals.Skip(1).Any(seal =>
+            !line.Has(seal) && seal.RightOf(person) < seal.Before.RightOf(person) && seal.Before.PowerOf(seal.Request.Author) == Right.Own);
+        return !wasTaken && line.Seals.Where(seal => seal.Number < before && !Head.Has(seal))
+            .Any(seal => seal.Request.Body is Request.Give { Right: Right.Own } give && give.Person == person
+                && Counts(seal.Request.Author, line, seal.Number));
     }
 
     private void OnStepped()

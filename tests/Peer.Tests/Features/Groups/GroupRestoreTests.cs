@@ -4,11 +4,12 @@ using Hhs.Groups;
 
 namespace Hhs.Peer.Tests.Groups;
 
-/// <summary>The relay that seals a group is restored from an old copy of its folder.</summary>
+/// <summary>The relay that seals a group is restored from an old copy of its folder, and its operator ends the wait at once.</summary>
 public sealed class GroupRestoreTests : TroubledClubs
 {
-    [Fact(Timeout = Hang.Test)]
-    public async Task A_fork_pauses_the_group_until_an_owners_device_has_synced_and_an_undone_removal_holds()
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false), InlineData(true)]
+    public async Task A_device_of_the_lost_branch_is_apart_until_a_reload_or_a_takeover_and_its_removal_holds(bool takesOver)
     {
         var relay = await StoringRelayAsync();
         var guests = await FoundAsync(relay, "mia", "bob", "eve");
@@ -24,23 +25,29 @@ public sealed class GroupRestoreTests : TroubledClubs
 
         var ofBob = await OpenAsync(Start("bob", relay).Groups);
         await FinalAsync(PostAsync(ofBob, "on the other branch"));
-        var ofMia = await OpenAsync(Start("mia", relay).Groups);
-        await TroubleAsync(ofBob, GroupTroubleKind.Paused);
-        await TroubleAsync(ofMia, GroupTroubleKind.Paused);
-        await PostAsync(ofBob, "in the pause");
+        var mia = Start("mia", relay);
+        var ofMia = await OpenAsync(mia.Groups);
+        await TroubleAsync(ofMia, GroupTroubleKind.Apart);
+        await PostAsync(ofMia, "while apart");
 
-        var ofAnn = await OpenAsync(Start("ann", relay).Groups);
-        await PutBackAsync(ofMia);
-        foreach (var club in new[] { ofAnn, ofBob, ofMia }) await ShowsFinalAsync(club, "first", "without Eve", "on the other branch", "in the pause");
+        // A reload that was meant for contested items must not give the writes up.
+        var refusal = await Assert.ThrowsAsync<HhsException>(() => ofMia.ReloadAsync(cancel: Cancel));
+        Assert.Contains("has final changes that the sealer lacks", refusal.Message, StringComparison.Ordinal);
+        await ShowsFinalAsync(ofMia, "first", "without Eve");
+
+        var ann = Start("ann", relay);
+        var ofAnn = await OpenAsync(ann.Groups);
+        await (takesOver ? TakeOverAsync(mia, ofMia, relay, await ann.Devices.WordsAsync(Cancel)) : ofMia.ReloadAsync(lose: true, Cancel));
+        await (takesOver ? PutBackAsync(ofBob, "on the other branch") : PutBackAsync(ofMia, "without Eve"));
+        foreach (var club in new[] { ofAnn, ofBob, ofMia }) await ShowsFinalAsync(club, "first", "without Eve", "on the other branch", "while apart");
         Assert.DoesNotContain(await ofAnn.MembersAsync(Cancel), member => member.Person == guests[2]);
         var ofEve = await OpenAsync(Start("eve", relay).Groups);
         await WhenAsync(ofEve, status => status.Access == MemberAccess.Ended);
         Assert.Equal(["first"], await TextsAsync(ofEve));
     }
 
-    [Theory(Timeout = Hang.Test)]
-    [InlineData(false), InlineData(true)]
-    public async Task A_relay_from_before_a_forget_heals_when_an_owners_device_has_synced(bool hasForked)
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_device_that_has_dropped_its_lost_writes_lists_their_items_when_it_follows_a_relay_from_before_a_forget()
     {
         var relay = await StoringRelayAsync();
         await FoundAsync(relay, "bob", "cat");
@@ -55,49 +62,22 @@ public sealed class GroupRestoreTests : TroubledClubs
         await VisitAsync("bob", relay, club => FinalAsync(PostAsync(club, "third")));
         relay = await CopyAsync(relay, from: "backup", to: "relay");
 
-        // Cat has not seen the forgetting. If she comes first, the relay seals her write on the old state.
-        if (hasForked) await VisitAsync("cat", relay, club => FinalAsync(PostAsync(club, "of Cat")));
+        // Cat has not seen the forgetting. She comes first, so the relay seals her write on the old state.
+        await VisitAsync("cat", relay, club => FinalAsync(PostAsync(club, "of Cat")));
         var ofBob = await OpenAsync(Start("bob", relay).Groups);
         await PostAsync(ofBob, "waiting");
-        if (hasForked) await TroubleAsync(ofBob, GroupTroubleKind.Paused);
-        var ofCat = await OpenAsync(Start("cat", relay).Groups);
-        if (hasForked) await TroubleAsync(ofCat, GroupTroubleKind.Paused);
-        else await PostAsync(ofCat, "of Cat");
+        await TroubleAsync(ofBob, GroupTroubleKind.Apart);
+        await ofBob.ReloadAsync(lose: true, Cancel);
+        var review = await ofBob.ReviewAsync(cancel: Cancel);
+        Assert.Equal(["second", "third"], review.SelectMany(entry => entry.ItemsOf(all => all.Posts)).Select(post => post.Value.Text).Order());
 
-        var ofAnn = await OpenAsync(Start("ann", relay).Groups);
-        if (hasForked) await PutBackAsync(ofCat);
-        string[] texts = ["first", "second", "third", "waiting", "of Cat"];
+        var (ofAnn, ofCat) = (await OpenAsync(Start("ann", relay).Groups), await OpenAsync(Start("cat", relay).Groups));
+        await TroubleAsync(ofAnn, GroupTroubleKind.Apart);
+        await ofAnn.ReloadAsync(lose: true, Cancel);
+        string[] texts = ["first", "waiting", "of Cat"];
         foreach (var club in new[] { ofAnn, ofBob, ofCat }) await ShowsFinalAsync(club, texts);
         await WhenAsync(ofBob, status => status.Troubles.Count == 0);
         await ShowsFinalAsync(await AdmitAsync(ofAnn, Start("dan").Groups), texts);
-    }
-
-    [Fact(Timeout = Hang.Test)]
-    public async Task An_owner_who_was_away_for_thirty_days_is_asked_before_a_repair()
-    {
-        var relay = await StoringRelayAsync();
-        await using (var first = await NodeAsync("ann", relay))
-        await using (var bob = Start("bob", relay))
-            await FinalAsync(PostAsync(await AdmitAsync(await OpenAsync(first.Groups), bob.Groups), "first"));
-        relay = await CopyAsync(relay, from: "relay", to: "backup");
-        await VisitAsync("bob", relay, club => FinalAsync(PostAsync(club, "of Bob")));
-        relay = await CopyAsync(relay, from: "backup", to: "relay");
-
-        var ann = Ended(await HhsNode.StartAsync(new() { DataDirectory = FolderOf("ann"), Peers = [relay.Address()], Clock = new NextMonth() }));
-        var ofAnn = await OpenAsync(ann.Groups);
-        await FinalAsync(PostAsync(ofAnn, "of Ann"));
-        var ofBob = await OpenAsync(Start("bob", relay).Groups);
-        Assert.Contains("away for thirty days", (await TroubleAsync(ofAnn, GroupTroubleKind.Paused)).Text, StringComparison.Ordinal);
-
-        await GroupTakeover.TakeOverAsync(await ann.OpenAsync(ofAnn.Id, Cancel), $"{relay.KeyId}", words: null, Cancel);
-        await PutBackAsync(ofBob);
-        await ShowsFinalAsync(ofBob, "first", "of Ann", "of Bob");
-    }
-
-    private static async Task PutBackAsync(IGroup<Club> group)
-    {
-        var entries = group.WatchReviewAsync(Cancel).SelectMany(review => review);
-        await (await entries.FirstAsync(entry => entry.ItemsOf(club => club.Posts).Count > 0)).RetryAsync(Cancel);
     }
 
     // Stops the relay, replaces one folder by a copy of another, and starts the relay again.
@@ -108,10 +88,5 @@ public sealed class GroupRestoreTests : TroubledClubs
         var started = await StoringRelayAsync();
         await started.Peers.ResumeSealingAsync(Cancel);
         return started;
-    }
-
-    private sealed class NextMonth : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => System.GetUtcNow().AddDays(32);
     }
 }

@@ -114,13 +114,13 @@ public sealed class GroupTakeoverTests : TroubledClubs
         var ann = Start("ann");
         var ofAnn = await OpenAsync(ann.Groups);
         await TakeOverAsync(ann, ofAnn, next);
-        await OpenAsync(Start("phone", next).Groups);
-        await OpenAsync(Start("cat", next).Groups);
+        await PutBackAsync(await OpenAsync(Start("phone", next).Groups), "of the phone");
+        await PutBackAsync(await OpenAsync(Start("cat", next).Groups), "of Cat");
         await ShowsFinalAsync(ofAnn, "first", "of the phone", "of Cat");
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_guest_whose_invitation_is_undone_is_told_and_a_new_one_brings_her_writes_back()
+    public async Task A_guest_whose_invitation_is_undone_is_told_and_a_new_one_lets_her_put_her_writes_back()
     {
         var (lost, next) = (await RelayAsync(), await RelayAsync());
         string mia = (await FoundAsync(lost, "mia"))[0];
@@ -137,7 +137,7 @@ public sealed class GroupTakeoverTests : TroubledClubs
         var ofAnn = await OpenAsync(ann.Groups);
         await TakeOverAsync(ann, ofAnn, next);
         await TroubleAsync(await OpenAsync(cat.Groups), GroupTroubleKind.NotAdmitted);
-        await AdmitAsync(ofAnn, cat.Groups);
+        await PutBackAsync(await AdmitAsync(ofAnn, cat.Groups), "of Cat");
         await ShowsFinalAsync(ofAnn, "first", "of Cat");
     }
 

@@ -53,6 +53,13 @@ public abstract class TroubledClubs : Clubs
     protected static Task ShowsFinalAsync(IGroup<Club> club, params string[] texts) => Eventually.Holds(
         async () => (await club.ReadFinalAsync(all => all.Posts, Cancel)).Keys.Order().SequenceEqual(texts.Order()), $"{string.Join(", ", texts)} are final");
 
+    /// <summary>Waits until the review lists an undone post, and puts it back.</summary>
+    protected static async Task PutBackAsync(IGroup<Club> club, string text)
+    {
+        var entries = club.WatchReviewAsync(Cancel).SelectMany(review => review);
+        await (await entries.FirstAsync(entry => entry.ItemsOf(all => all.Posts).Any(post => post.Value.Text == text))).RetryAsync(Cancel);
+    }
+
     /// <summary>Acts on a device's replica past its API, as a changed app would.</summary>
     private protected static async Task<T> OnReplicaAsync<T>(HhsPeer device, IGroup<Club> club, Func<GroupReplica, T> act)
     {

@@ -5,7 +5,7 @@ using Hhs.Replicas;
 namespace Hhs.Node;
 
 /// <c>hhs group forget</c>, <c>take-over</c>, <c>end-doubts</c> and <c>reload</c>. Each first connects to the group's peers.
-internal static class GroupRepairCommands
+internal static class GroupTroubleCommands
 {
     public static Command Forget()
     {
@@ -41,8 +41,8 @@ internal static class GroupRepairCommands
     public static Command Reload()
     {
         var (target, peer) = (GroupOptions.Target(), KnownPeers.Option());
-        var lose = new Option<bool>("--lose") { Description = "Give up this device's final writes that a takeover lacks" };
-        var command = new Command("reload", "Replace contested items, or those that a takeover lacks, by a manager's newest") { target, lose, peer };
+        var lose = new Option<bool>("--lose") { Description = "Give up the final changes that the sealer lacks. Their items go to the review" };
+        var command = new Command("reload", "Replace contested items by a manager's newest, or follow the sealer after a fork") { target, lose, peer };
         command.SetAction((parsed, cancel) => RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(peer)!,
             (report, contact, stop) => ReloadAsync(report, contact, parsed.GetValue(lose), stop), cancel));
         return command;
