@@ -7,6 +7,9 @@ namespace Hhs.Groups;
 /// <param name="FirstChapter">The chapter of its <see cref="Origin"/>. It no longer has the writes before that.</param>
 internal sealed record LeftBranch(GroupState State, ChapterPlace Place, ContentHash At, ContentHash FirstChapter)
 {
+    /// <summary>True if the device was apart, so the line is known to lack some of its seals.</summary>
+    public bool WasApart { get; init; }
+
     /// <summary>The file of the state, or null while that is only in memory.</summary>
     public ContentHash? File { get; private set; }
 
@@ -17,14 +20,15 @@ internal sealed record LeftBranch(GroupState State, ChapterPlace Place, ContentH
         {
             var reader = new FieldReader(note);
             var (place, saved) = (ChapterPlace.Read(reader), new Origin(reader.Hash(), reader.Hash(), reader.Hash(), reader.Bytes().ToArray(), default));
-            if (saved.TryLoad(logs.Files) is { } state) yield return new(state, place, reader.Hash(), saved.Chapter) { File = saved.File };
+            if (saved.TryLoad(logs.Files) is { } state)
+                yield return new(state, place, reader.Hash(), saved.Chapter) { WasApart = reader.Flag(), File = saved.File };
         }
     }
 
     public void Save(GroupLogs logs, IRandomSource random)
     {
         var saved = Origin.Of(State, FirstChapter, logs.Files, random);
-        var note = Place.Write(new()).Hash(FirstChapter).Hash(saved.File).Hash(saved.Digest).Bytes(saved.Key).Hash(At);
+        var note = Place.Write(new()).Hash(FirstChapter).Hash(saved.File).Hash(saved.Digest).Bytes(saved.Key).Hash(At).Flag(WasApart);
         logs.Diary.Put(Note.LeftState, Place.Tip, note.ToArray());
         File = saved.File;
     }
@@ -34,7 +38,7 @@ internal sealed record LeftBranch(GroupState State, ChapterPlace Place, ContentH
     {
         var chapters = logs.RosterLog.LineTo(At)?.Chapters.SkipWhile(chapter => chapter.Id != FirstChapter) ?? [];
         var ends = chapters.TakeWhile(chapter => chapter.Id != Place.ChapterId).Select(chapter => chapter.Last).OfType<ChapterPlace>().Append(Place);
-        bool hasForked = !logs.Roster.Has(At) || State.Numbers.Any(device => device.Value > current.Numbers[device.Key]);
+        bool hasForked = WasApart || !logs.Roster.Has(At) || State.Numbers.Any(device => device.Value > current.Numbers[device.Key]);
         return ends.SelectMany(end => BlocksLeftBefore(end, logs, hasForked));
     }
 

@@ -21,7 +21,7 @@ internal sealed class UndoneWrites
         (_logs, _own, _seeds, _loader, _reader, _review) = (logs, own, seeds, loader, reader, review);
         (List, _left) = (new(logs, own, observer), [.. LeftBranch.In(logs)]);
         logs.Switched += (old, seals) => OnSwitched(old, seals[0].Number);
-        logs.Leaving += OnLineChanged;
+        logs.Leaving += () => OnLineChanged(wasApart: true);
         logs.Extending += decision =>
         {
             if (decision.Kind == EntryKind.Takeover) OnLineChanged();
@@ -64,10 +64,10 @@ internal sealed class UndoneWrites
         if (branch is not null && !_left.Exists(left => left.Place == branch.Place)) _left.Add(branch);
     }
 
-    private void OnLineChanged()
+    private void OnLineChanged(bool wasApart = false)
     {
         if (!IsUnchecked) _logs.Diary.Put(Note.TakenOver, default, HasLeftBranch);
-        Leave(Shown);
+        Leave(Shown is { } shown ? shown with { WasApart = wasApart } : null);
     }
 
     private void OnSwitched(Roster old, int parted)

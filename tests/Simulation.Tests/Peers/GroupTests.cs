@@ -20,7 +20,7 @@ public class GroupTests
         var counters = RunSeeds(Plan.FirstWithGroup + 8, Edition.Of(400, small: 100));
         string[] situations = ["undone writes that a user puts back", "revoked devices", "second devices", "starts with a snapshot"];
         situations = [.. situations, "crashes between a commit and its deletions", "drops without a call", "moves to another relay", "states given up for a base"];
-        situations = [.. situations, "restores that the sealer notices", "clubs that meet only through the relay"];
+        situations = [.. situations, "restores that the sealer notices", "clubs that meet only through the relay", "users who choose the sealer's line"];
         Assert.All(situations, situation => Assert.NotEqual(0, counters[situation]));
     }
 
@@ -33,14 +33,6 @@ public class GroupTests
         Assert.Equal(first, second);
     }
 
-    [Fact, Trait("Category", "Long")]
-    public void An_owners_device_that_only_one_branch_has_leaves_the_repair_to_an_older_one()
-    {
-        var (plan, counters) = (Plan.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Once", $"{NewOwnerDevice}.txt"))), new SituationCounters());
-        Assert.Null(GroupRun.Of(plan, out _, counters));
-        Assert.DoesNotContain("takeovers by phrase", counters.ToString(), StringComparison.Ordinal);
-    }
-
     private static SituationCounters RunSeeds(int first, int count)
     {
         var counters = new SituationCounters();
@@ -51,6 +43,4 @@ public class GroupTests
         }
         return counters;
     }
-
-    private const string NewOwnerDevice = "owners-device-that-only-one-branch-has-sees-the-fork";
 }

@@ -54,6 +54,9 @@ internal sealed class ClubPeer
     /// <summary>True if it has started from a backup without knowing that.</summary>
     public bool HasUnnoticedRestore { get; set; }
 
+    /// <summary>How often its user has chosen the sealer's line.</summary>
+    public int Choices { get; set; }
+
     /// <summary>It dies after so many further steps that change its disk, before anybody hears of the last one. Null for never.</summary>
     public int? CommitsBeforeCrash { get; set; }
 

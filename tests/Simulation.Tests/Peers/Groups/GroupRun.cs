@@ -18,7 +18,7 @@ internal sealed class GroupRun
     {
         (_plan, _random, _club) = (plan, new(~plan.Seed), new(plan, world));
         _settled = new(_club);
-        _help = new(_club);
+        _help = new(_club, new(plan.Seed + 1));
         foreach (var peer in _club.Peers) Watch(peer);
         _club.Added += Watch;
         world.Stepped = OnStepped;

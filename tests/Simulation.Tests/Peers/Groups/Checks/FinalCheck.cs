@@ -7,8 +7,7 @@ namespace Hhs.Simulation.Tests.Peers.Groups;
 /// <summary>Checks the final items of one device whenever they are durable: each write counts once, stays, and was meant for this device.</summary>
 internal sealed class FinalCheck(Club club, ClubPeer device)
 {
-    private (ContentHash Reign, ContentHash Head, int Restores, HashSet<string> Receipts) _kept = (default, default, 0, []);
-    private bool _changesBranch;
+    private (ContentHash Reign, int Restores, int Choices, HashSet<string> Receipts) _kept = (default, 0, 0, []);
 
     /// <summary>The receipts of all writes that the device has ever shown as final.</summary>
     public HashSet<string> EverFinal { get; } = [];
@@ -25,19 +24,13 @@ internal sealed class FinalCheck(Club club, ClubPeer device)
     {
         var reign = replica.Roster.Reigns[^1];
         string[] undone = _kept.Restores == device.Restores ? [.. _kept.Receipts.Except(receipts)] : [];
+        bool mayGoBack = _kept.Reign != reign.Id || _kept.Choices != device.Choices || (club.MayFork && device.HasSkippedBlindly);
+        if (undone is [var first, ..] && !mayGoBack) return new("final", $"{first} was final on {device.Name}, and is gone without anybody's decision");
 
-        // A restored sealer's fork leaves no proof in a dropped chapter. A device then leaves its branch for a base.
-        // An owner's device may also change to the branch from which it will repair.
-        _changesBranch |= replica.Own.Right == Right.Own && replica.Condition.HasFork && !replica.Roster.Has(_kept.Head);
-        bool mayLeaveBranch = club.WasSealerRestored && (device.HasSkipped || _changesBranch);
-        if (undone is [var first, ..] && _kept.Reign == reign.Id && !mayLeaveBranch)
-            return new("final", $"{first} was final on {device.Name}, and is gone without a takeover");
-
-        // After a takeover, a device shows its old state until it can read the new line.
-        if (!(replica.Parts.Reader.Chapter?.Start >= reign.Number)) return null;
-        club.Counters.Add("final writes that a takeover has undone", undone.Length);
-        _changesBranch &= !replica.Condition.IsCurrent;
-        _kept = (reign.Id, replica.Roster.Head.Id, device.Restores, receipts);
+        // A device shows its old state until it can read the new line.
+        if (!(replica.Parts.Reader.Chapter?.Start >= reign.Number) || replica.Parts.Reader.Choice.IsMade) return null;
+        club.Counters.Add("final writes that a person has undone", undone.Length);
+        _kept = (reign.Id, device.Restores, device.Choices, receipts);
         return null;
     }
 

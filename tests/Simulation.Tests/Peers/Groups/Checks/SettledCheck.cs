@@ -21,7 +21,7 @@ internal sealed class SettledCheck(Club club)
     {
         if (peer.Group is not { Replica: var replica } group) return "has not loaded the group";
         var condition = replica.Condition;
-        if (condition.HasFork) return "knows of a fork that nobody repairs";
+        if (condition.IsApart) return "is apart";
         if (replica.Roster.Head.Id != founder.Replica.Roster.Head.Id) return "has another roster than the founder";
         if (replica.Parts.Holdings.Progress != founder.Replica.Parts.Holdings.Progress) return "has other blocks than the founder";
         if (replica.Parts.Dropper.NeedsScrub) return "has not scrubbed its store";

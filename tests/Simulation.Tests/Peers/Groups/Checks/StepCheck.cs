@@ -7,7 +7,7 @@ namespace Hhs.Simulation.Tests.Peers.Groups;
 internal sealed class StepCheck(Club club, ClubPeer peer)
 {
     private readonly ChangesCheck? _changes = peer.HasSubscriber ? new(club, peer) : null;
-    private (GroupContext? Group, long Changes, ContentHash Head, ChapterPlace? Place, int Forks) _seen;
+    private (GroupContext? Group, long Changes, ContentHash Head, ChapterPlace? Place, bool IsApart) _seen;
     private (GroupParts? Parts, ContentHash? File, int Drops) _origin;
     private (GroupState State, ChapterPlace Place)? _final;
 
@@ -19,14 +19,13 @@ internal sealed class StepCheck(Club club, ClubPeer peer)
         if (peer is not { IsDurable: true, Group: { Replica: var replica } group }) return null;
         if (replica.Sync.Peers.FirstOrDefault(other => other.IsIgnored) is { } ignored)
             return new("honest", $"{peer.Name} ignores {club.Peers.First(other => other.Key == ignored.Node).Name}");
-        var (head, forks) = (replica.Roster.Head, replica.Parts.Logs.Forks.Open.Count);
-        var now = (Group: group, Changes: group.View.ChangeCount, Head: head.Id, Place: replica.Parts.Reader.Final?.Place, Forks: forks);
+        var (head, isApart) = (replica.Roster.Head, replica.Condition.IsApart);
+        var now = (Group: group, Changes: group.View.ChangeCount, Head: head.Id, Place: replica.Parts.Reader.Final?.Place, IsApart: isApart);
         if (now == _seen) return null;
-        if ((now.Head, now.Forks) != (_seen.Head, _seen.Forks)) club.Trace($"{peer.Name} is at {head.Number} {head.Kind} {head.Id.Short}, with {forks} forks");
+        if ((now.Head, isApart) != (_seen.Head, _seen.IsApart)) club.Trace($"{peer.Name} is {(isApart ? "apart " : "")}at {head.Number} {head.Kind} {head.Id.Short}");
         _seen = now;
         new ErasureCheck(club).NoteTransactions(replica);
-        bool hasForked = forks > 0 || replica.Roster.Reigns.Any(reign => reign.Detail is SealDetail.Reign { IsRepair: true });
-        if (hasForked && !club.WasSealerRestored) return new("fork", $"{peer.Name} knows of a fork, but the sealer was never restored");
+        if (isApart && !club.WasSealerRestored) return new("fork", $"{peer.Name} is apart, but the sealer was never restored");
         return Final.Look(group) ?? _changes?.Look(group);
     }
 
