@@ -1,5 +1,3 @@
-using Hhs.Model.Types.Record;
-
 namespace Hhs.Groups;
 
 /// <summary>The subjects of an <see cref="UndoneEntry"/>. The numbers are stored.</summary>
