@@ -54,6 +54,7 @@ public partial class TableTests
 
     private static readonly Dictionary<string, string> Exceptions = new(StringComparer.Ordinal)
     {
+        ["RestoreRecord.TryRead"] = "reads a setting that this node has written to its own store",
         ["Device.TryOpenAsync"] = "looks up a local name, and parses nothing",
         ["NodeLogin.TryOpenInFamilyAsync"] = "looks up a name from the app's own code, and parses nothing",
         ["ServedObjects.TryOpenInFamilyAsync"] = "implements that lookup",

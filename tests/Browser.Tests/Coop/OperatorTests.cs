@@ -51,6 +51,8 @@ public sealed class OperatorTests(ChromiumFixture chromium) : IClassFixture<Chro
         await bob.SpeaksPlainlyAsync();
 
         await bob.GoToAsync($"{app.Address}/#found={Secret}");
+        await bob.SeesAsync("The server is checking for lost changes");   // The relay has lost its seals, and a link is open.
+        await relay.Peers.ResumeSealingAsync(Cancel);
         await bob.SeesAllSavedAsync();
         await ann.SeesAsync("Robert");
     }

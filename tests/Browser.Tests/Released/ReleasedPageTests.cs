@@ -136,14 +136,14 @@ public sealed class ReleasedPageTests(ChromiumFixture chromium) : IClassFixture<
 
     private const string ShowStore = """
         async (store, names) => {
-          const kinds = { notes: 'text', secret: 'text', steps: 'list', title: 'register', visits: 'counter', diary: 'log', town: 'space' };
+          const kinds = { notes: 'text', secret: 'text', steps: 'list', title: 'register', visits: 'counter', diary: 'log', town: 'group' };
           const opened = await hhs.open({ store });
           const shown = {};
           for (const name of names) {
             const object = await opened[kinds[name] ?? 'map'](name);
-            const all = await (name === 'town' ? object.items('Posts') : object.all());
+            const all = await (name === 'town' ? object.map('Posts').all() : object.all());
             shown[name] = { id: object.id, all: all instanceof Map ? Object.fromEntries(all) : all };
-            if (name === 'town') shown.town.final = await object.items('Posts', { final: true });
+            if (name === 'town') shown.town.final = (await object.readFinal()).Posts;
           }
           for (const { care } of Object.values(shown.plants?.all ?? {})) {
             const { size } = await opened.blob(care);

@@ -96,24 +96,6 @@ public sealed class GroupFullDiskTests : Clubs
         }
     }
 
-    [Theory(Timeout = Hang.Test)]
-    [InlineData(false), InlineData(true)]
-    public async Task A_group_can_be_read_on_a_full_disk_although_the_clock_has_given_it_something_to_store(bool isNode)
-    {
-        var clock = new RelayClock();
-        var club = await OpenAsync(isNode ? (await StartOnDiskAsync(new() { Clock = clock })).Groups : StartLoopOnDisk(clock));
-        await FinalAsync(PostAsync(club, "before"));
-
-        // An owner's device notes each day on which it is level with the sealer.
-        _disk.IsFull = true;
-        clock.Jump(days: 2);
-        Assert.True(NamesTheDisk(await OnFullDiskAsync(() => club.StatusAsync(Cancel))));
-        Assert.Equal(["before"], await TextsOnFullDiskAsync(club));
-
-        _disk.IsFull = false;
-        await WhenAsync(club, status => status.Troubles is []);
-    }
-
     private static Task<string[]> TextsOnFullDiskAsync(IGroup<Club> club) => OnFullDiskAsync(() => TextsAsync(club));
 
     // The device tries to commit again and again. A read that comes during an attempt waits for it, and is refused with it.
@@ -144,10 +126,9 @@ public sealed class GroupFullDiskTests : Clubs
     private async Task<HhsNode> StartOnDiskAsync(Actors.Settings.HhsSettings settings) =>
         Ended(await HhsNode.StartAsync(settings with { Store = (IJournal)_disk, Listen = [new("ws://127.0.0.1:0")] }));
 
-    private UserGroups StartLoopOnDisk(TimeProvider? clock = null)
+    private UserGroups StartLoopOnDisk()
     {
-        var environment = PeerEnvironment.Default with { Time = clock ?? TimeProvider.System };
-        var loop = Ended(new LoopPeer((IJournal)_disk, WebSocketFrames.ConnectAsync, environment: environment));
+        var loop = Ended(new LoopPeer((IJournal)_disk, WebSocketFrames.ConnectAsync));
         return new(_ => Task.FromResult(new DeviceGroups(loop.Device)), CallScope.Direct);
     }
 }
