@@ -10,7 +10,7 @@ public sealed class ApartTests
 
     public ApartTests() => (_bob, _cat) = (_network.Join("bob1", Right.Manage), _network.Join("cat1", Right.Manage));
 
-    /// <summary>What a branch has after its first write.</summary>
+    /// <summary>The state of a branch after its first write.</summary>
     public enum Then { Nothing, Writes, Invitation, End, WritesAndEnd }
 
     public static MatrixTheoryData<Then, Then> Branches => new(Enum.GetValues<Then>(), Enum.GetValues<Then>());
