@@ -46,9 +46,16 @@ internal sealed class DroppedSeals(GroupLogs logs)
     public bool Contradict(Chapter chapter, ChapterPlace place)
     {
         if (place.Count == 0) return false;
-        int back = (chapter.Last!.Count - place.Count) * PrefixBytes;
-        if (Find(chapter.Last.Tip) is { } list && back > 0 && back <= list.Length) return !list.Span[^back..].StartsWith(PrefixOf(place.Tip));
-        return !logs.Chapters.Of(chapter).Reaches(place);
+        var list = Find(chapter.Last!.Tip) ?? default;
+        return !(Contains(list.Span, chapter.Last, place) ?? logs.Chapters.Of(chapter).Reaches(place));
+    }
+
+    /// <summary>Returns whether an ended chapter's list has the seal of a place, or null if the list does not reach that place.</summary>
+    public static bool? Contains(ReadOnlySpan<byte> list, ChapterPlace last, ChapterPlace place)
+    {
+        int back = last.Count - place.Count;
+        if (back <= 0 || back > list.Length / PrefixBytes) return null;
+        return list[^(back * PrefixBytes)..].StartsWith(PrefixOf(place.Tip));
     }
 
     private Diary Archive => logs.Diary.Archive;

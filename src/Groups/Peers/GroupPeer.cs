@@ -65,8 +65,8 @@ internal sealed class GroupPeer(PeerId id, KeyId node, Action<PeerId, byte[]> se
     /// <summary>The same, if the peer has delivered seals that this node has decided against.</summary>
     public ContentHash? Declined { get; set; }
 
-    /// <summary>The end of the present chapter on the peer's line, if this sealer must first get the blocks up to it, and whether that has failed.</summary>
-    public (ChapterPlace? Last, bool HasFailed) Ending { get; set; }
+    /// <summary>The end of the present chapter on the peer's line, if this node must first check it, and whether the peer has sent all that it can.</summary>
+    public (ChapterPlace? Last, bool IsAnswered) Ending { get; set; }
 
     /// <summary>The peer's chapter seal that was last compared, this node's copy of the chapter, and whether they are of two branches.</summary>
     public (ContentHash Seal, string? Copy, bool IsOther) Compared { get; set; }

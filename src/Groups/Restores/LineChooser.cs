@@ -16,6 +16,8 @@ internal enum SealSource
 /// <remarks><see cref="Apartness"/> goes back on the user's word. Source: docs/protocol/groups.md#takeovers.</remarks>
 internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, CountedOwners owners, Joining joining, GroupSealer sealer)
 {
+    private (ChapterPlace Tip, ChapterPlace Last)? _confirmed;   // An end of the present chapter that is known to follow this node's blocks.
+
     /// <summary>Adds the line's next block. Returns the reason if it is invalid, or if this node does not follow it.</summary>
     /// <param name="block">The block.</param>
     /// <param name="source">Its sender.</param>
@@ -29,6 +31,13 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Co
         if ((own.IsSealer || source != SealSource.Sealer) && WhyNotEnd((LineSeal)block.Seal.Body, source) is { } why) return why;
         logs.Extend(block, decision);
         return null;
+    }
+
+    /// <summary>Takes a peer's <see cref="DroppedSeals"/> in place of the erased blocks that an end of the present chapter needs.</summary>
+    public void OnDroppedSeals(ChapterPlace last, ReadOnlySpan<byte> list)
+    {
+        var tip = logs.Chapters.Of(Roster.Present).Tip;
+        if (DroppedSeals.Contains(list, last, tip) == true) _confirmed = (tip, last);
     }
 
     /// <summary>Returns true if a stranger's line is worth downloading.</summary>
@@ -128,6 +137,7 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Co
         var tip = logs.Chapters.Of(Roster.Present).Tip;
         if (seal.Ending is not { } last || last == tip || seal is Takeover { IsRepair: false }) return null;
         if (last.Count <= tip.Count) return Ruling.No("the seal cuts off blocks that this node has");
+        if (_confirmed == (tip, last)) return null;
         bool mayBeOtherBranch = own.IsSealer ? sealer.HasSealedAfter(seal.Time) : source == SealSource.Holder && tip.Count > 0;
         return mayBeOtherBranch ? NeedsBlocks : null;
     }

@@ -74,7 +74,7 @@ internal sealed class Downloader(
         else if (!TakeChapter(peer, blocks) && asked is GetChapter request && !HasOtherLine(peer)) Fail(peer, request.Chapter);
         if (logs.Version != version) room.OnStored(bytes);
         else if (asked is GetChapter(_, var after) && AwaitsEnding(peer) && after == logs.Chapters.CountOf(Roster.Present))
-            peer.Ending = (peer.Ending.Last, HasFailed: true);
+            peer.Ending = (peer.Ending.Last, IsAnswered: true);
     }
 
     public void Take(GroupPeer peer, Piece piece)
@@ -85,6 +85,11 @@ internal sealed class Downloader(
             return;
         }
         peer.Asked = null;
+        if (peer.Ending.Last is { } last && last.Tip == file)
+        {
+            lines.OnDroppedSeals(last, piece.Bytes.Span);
+            peer.Ending = (last, IsAnswered: true);
+        }
         var dropped = holdings.WantedSeals.FirstOrDefault(chapter => chapter.Last!.Tip == file);
         if (dropped is not null && !logs.DroppedSeals.TryAdd(dropped, piece.Bytes))
         {
@@ -100,7 +105,7 @@ internal sealed class Downloader(
     private GroupMessage? RequestFor(GroupPeer peer, Chapter next, IEnumerable<Request.Base> wanted)
     {
         if (peer.Known is null) return null;
-        if (AwaitsEnding(peer) && room.MayDownloadFrom(peer)) return new GetChapter(Roster.Present.Id, logs.Chapters.CountOf(Roster.Present));
+        if (AwaitsEnding(peer) && room.MayDownloadFrom(peer)) return RequestForEnding(peer);
         if (HasOtherLine(peer) && room.MayDownloadFrom(peer)) return new GetRoster(KnownSeals(peer.Side?.Roster ?? Roster, peer.SkippedTo));
         if (peer.Known.Next is null) return null;
         if (!access.IsTrusted(peer)) return HasLostBlocks(peer) && room.MayDownloadFrom(peer) ? new GetChapter(next.Id, logs.Chapters.CountOf(next)) : null;
@@ -111,15 +116,20 @@ internal sealed class Downloader(
         return files.Select(file => new GetPiece(file, logs.Files.CountOf(file))).FirstOrDefault();
     }
 
+    private GroupMessage RequestForEnding(GroupPeer peer) => peer.Status!.FirstChapter > Roster.Present.Start && MayGiveDroppedSeals(peer)
+        ? new GetPiece(peer.Ending.Last!.Tip, 0)
+        : new GetChapter(Roster.Present.Id, logs.Chapters.CountOf(Roster.Present));
+
     // A false list would make devices apart, so only those are asked who could also give a false base or hide a true one.
+    private bool MayGiveDroppedSeals(GroupPeer peer) => access.IsSealer(peer) || access.IsChosenRelay(peer) || access.RightOf(peer) >= Right.Manage;
+
     private ContentHash? DroppedSealsToAsk(GroupPeer peer)
     {
         if (holdings.WantedSeals.FirstOrDefault(chapter => chapter.Start < peer.Status!.FirstChapter)?.Last!.Tip is not { } last) return null;
-        bool isReliable = access.IsSealer(peer) || access.IsChosenRelay(peer) || access.RightOf(peer) >= Right.Manage;
 
         // A device asks again after each status, because its relay may be getting the list. A relay could ask for years for one that nobody has.
         bool hasFailed = holdings.IsDevice ? peer.Failed.Contains(last) : peer.LackedSeals == last;
-        return isReliable && !hasFailed ? last : null;
+        return MayGiveDroppedSeals(peer) && !hasFailed ? last : null;
     }
 
     private bool IsTurnOf(GroupPeer peer, GroupMessage request, IReadOnlyList<GroupPeer> peers)
@@ -132,7 +142,7 @@ internal sealed class Downloader(
     public bool HasOtherLine(GroupPeer peer) => !Roster.Has(peer.Known!.Head) && peer.Considered != peer.Known.Head;
 
     private bool AwaitsEnding(GroupPeer peer) =>
-        peer.Ending is ({ } last, HasFailed: false) && last.ChapterId == Roster.Present.Id && last.Count > logs.Chapters.CountOf(Roster.Present);
+        peer.Ending is ({ } last, IsAnswered: false) && last.ChapterId == Roster.Present.Id && last.Count > logs.Chapters.CountOf(Roster.Present);
 
     private bool HasMoreOf(GroupPeer peer, Chapter chapter)
     {
@@ -235,7 +245,7 @@ internal sealed class Downloader(
             if (common == Roster.Head)
             {
                 if (lines.TryExtend(block, source) is not { } why) return true;
-                if (why == LineChooser.NeedsBlocks && peer.Ending.Last != seal.Ending) peer.Ending = (seal.Ending, HasFailed: false);
+                if (why == LineChooser.NeedsBlocks && peer.Ending.Last != seal.Ending) peer.Ending = (seal.Ending, IsAnswered: false);
                 if (AwaitsEnding(peer)) return false;
             }
 

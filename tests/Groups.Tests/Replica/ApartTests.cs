@@ -150,7 +150,17 @@ public sealed class ApartTests
     }
 
     [Fact]
-    public void A_lost_end_that_only_seems_older_is_taken_with_its_blocks()
+    public void The_sealer_takes_no_erased_end_of_another_branch()
+    {
+        Fork(Then.Writes, andThen: Erase, bobComes: false);
+        _network.Sync(Relay, _cat, _bob);
+
+        Assert.Equal((false, true), (_cat.Replica.Condition.IsApart, _bob.Replica.Condition.IsApart));
+    }
+
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public void A_lost_end_that_only_seems_older_is_taken_with_its_blocks_or_dropped_seals(bool isErased)
     {
         Relay.ClockError = TimeSpan.FromHours(1);
         Relay.Restart();
@@ -159,6 +169,7 @@ public sealed class ApartTests
         Relay.ClockError = TimeSpan.Zero;
         var backup = Relay.Store.Copy();
         Branch(_bob, "b", Then.WritesAndEnd);
+        if (isErased) Erase();
 
         Relay.Restore(backup);
         _network.Sync(Relay, _bob, _cat);
@@ -379,6 +390,13 @@ public sealed class ApartTests
         for (int writes = then is Then.Writes or Then.WritesAndEnd ? 3 : 1; writes > 0; writes--) Write(device, seat);
         if (then == Then.Invitation) _network.Invite(device);
         if (then is Then.End or Then.WritesAndEnd) TestNetwork.RequireDone(device.Do(actions => actions.EndChapter()));
+    }
+
+    private void Erase()
+    {
+        _network.Sync(Relay, Ann);
+        TestNetwork.RequireDone(Ann.Do(actions => actions.Forget()));
+        _network.Sync(Relay);
     }
 
     private void Write(TestNode device, string seat)
