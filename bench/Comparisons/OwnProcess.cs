@@ -18,6 +18,13 @@ internal static class OwnProcess
             : new(OperatingSystem.IsWindows() ? $"{path}.exe" : path, arguments) { RedirectStandardOutput = true };
     }
 
+    /// <summary>Makes all further processes optimize each method at its first call. Tiered compilation would go on in bursts for minutes.</summary>
+    public static void OptimizeAtOnce()
+    {
+        Environment.SetEnvironmentVariable("DOTNET_TieredCompilation", "0");
+        Environment.SetEnvironmentVariable("DOTNET_ReadyToRun", "0");
+    }
+
     /// <summary>This program with an app's default runtime settings, instead of those in its project file.</summary>
     public static ProcessStartInfo WithDefaultSettings(params string[] arguments)
     {

@@ -30,6 +30,7 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
         new("figures", "The figures of docs/performance.md and bench/README.md, or those of some scenarios.",
         [
             new("group-aims", TimeoutMinutes: 20),
+            new("group-contents", TimeoutMinutes: 30),
             new("group-relay", TimeoutMinutes: 10),
             new("group-newcomer", TimeoutMinutes: 20),
             new("return-visit", TimeoutMinutes: 20),
@@ -63,6 +64,7 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
             new("efcore 2 20 0", TimeoutMinutes: 10),
             new("first-sync 20 1 --app --no-tenth", TimeoutMinutes: 10),
             new("group-aims 10 2 2 2 1 final relay write --tiered", TimeoutMinutes: 10),
+            new("group-contents 100 100 2 2 1 app --tiered", TimeoutMinutes: 10),
             new("group-relay 2 2 2 1 --alone", TimeoutMinutes: 10),
             new("group-newcomer 20 2 5 1 app", TimeoutMinutes: 10),
             new("return-visit 12 1 --alone", TimeoutMinutes: 10),

@@ -14,12 +14,7 @@ internal static class GroupAimsScenario
             return 2;
         }
 
-        // The measured relays and apps optimize each method at its first call. Tiered compilation would go on in bursts for minutes.
-        if (!options.IsTiered)
-        {
-            Environment.SetEnvironmentVariable("DOTNET_TieredCompilation", "0");
-            Environment.SetEnvironmentVariable("DOTNET_ReadyToRun", "0");
-        }
+        if (!options.IsTiered) OwnProcess.OptimizeAtOnce();
 
         var temporary = Directory.CreateTempSubdirectory("hhs-bench-");
         var (folder, lines) = (temporary.FullName, new List<Comparison>());

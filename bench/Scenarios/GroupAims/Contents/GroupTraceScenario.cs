@@ -5,14 +5,27 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Bench.GroupAims;
 
-/// <summary>Replays an editing trace through a group and its relay, and checks the text on another device. See bench/README.md#a-groups-text.</summary>
+/// <summary>Replays an editing trace through a group and its relay, and checks the text on another device. See bench/README.md#a-groups-contents.</summary>
 internal static class GroupTraceScenario
 {
     public static async Task<int> RunAsync(TextWriter output, string file)
     {
         var (edits, expected) = file.Length == 0 ? Generated() : Read(file);
-        await using var apps = new TypingApps();
-        await apps.StartAsync();
+        var temporary = Directory.CreateTempSubdirectory("hhs-bench-");
+        try
+        {
+            await using var relay = await ContentsScenario.StartRelayAsync();
+            await using var apps = await TypingApps.StartAsync(temporary.FullName, $"{relay.Address()}");
+            return await ReplayAsync(output, apps, edits, expected) ? 0 : 1;
+        }
+        finally
+        {
+            temporary.Delete(recursive: true);
+        }
+    }
+
+    private static async Task<bool> ReplayAsync(TextWriter output, TypingApps apps, TextSplice[] edits, string expected)
+    {
         var (ann, bob) = await apps.OpenAsync(isPrivate: false, length: 0);
         double before = ProcessorSteps.Seconds();
         await using (var typing = ann.Text.Typing())
@@ -25,11 +38,11 @@ internal static class GroupTraceScenario
                 if (number % EditsPerLine == 0) output.WriteLine($"{number:N0} of {edits.Length:N0} edits");
             }
         }
-        bool isEqual = await ann.Text.TextAsync() == expected;
-        while (isEqual && await bob.Text.TextAsync() != expected) await Task.Delay(100);
+        await apps.SettleAsync();
+        bool isEqual = await ann.Text.TextAsync() == expected && await bob.Text.TextAsync() == expected;
         string result = isEqual ? $"both devices have the final {expected.Length:N0} characters" : "THE TEXT DIFFERS";
         output.WriteLine($"{result}, after {ProcessorSteps.Seconds() - before:0.0} processor seconds");
-        return isEqual ? 0 : 1;
+        return isEqual;
     }
 
     private static (TextSplice[], string) Generated() => (
