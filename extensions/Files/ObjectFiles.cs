@@ -50,6 +50,25 @@ public static class ObjectFiles
         return await ImportAsync(handle, null, type, SourceFile.At(path), options ?? new(), progress, cancel).ConfigureAwait(false);
     }
 
+    /// <summary>Imports each row of a file as an item of a map, and lets the app compute the properties that have no column.</summary>
+    /// <remarks>
+    /// <paramref name="complete"/> gets each new or changed item, and returns the item to store. A group's rules judge that one.
+    /// If it throws, the import stops. For the other parameters,
+    /// see <see cref="ImportAsync(ObjectHandle, string, ImportOptions?, IProgress{int}?, CancellationToken)"/>.
+    /// </remarks>
+    public static async Task<ImportReport> ImportAsync<T>(
+        this IReplicatedMap<T> target,
+        string path,
+        ImportOptions? options,
+        Func<T, T> complete,
+        IProgress<int>? progress = null,
+        CancellationToken cancel = default) where T : notnull
+    {
+        var type = ItemType.Of((target as ReplicatedMap<T>)?.Format ?? new(), ArgumentChecks.NotNull(complete));
+        var handle = await HandleOfAsync(target, cancel).ConfigureAwait(false);
+        return await ImportAsync(handle, null, type, SourceFile.At(path), options ?? new(), progress, cancel).ConfigureAwait(false);
+    }
+
     /// <summary>
     /// Imports each row of a file as a record of a log.
     /// See <see cref="ImportAsync(ObjectHandle, string, ImportOptions?, IProgress{int}?, CancellationToken)"/>.

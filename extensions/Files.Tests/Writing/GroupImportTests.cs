@@ -44,6 +44,22 @@ public sealed class GroupImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task The_app_completes_new_and_changed_rows_before_the_rules_judge_them()
+    {
+        var costs = await OpenAsync("after.rate == after.amount");
+        static Cost WithRate(Cost cost) => cost with { Rate = cost.Title == "Wrong" ? 0 : (double)cost.Amount };
+
+        var report = await costs.ImportAsync(Write("costs.csv", "key,title,amount\na,Rent,1\nb,Gas,2\nc,Wrong,3\n"), null, WithRate);
+        Assert.Equal((2, 4), (report.Added, Assert.Single(report.Problems).Line));
+        await costs.UpdateAsync("a", cost => cost with { Rate = 9 });
+        await costs.UpdateAsync("b", cost => cost with { Paid = true });
+        report = await costs.ImportAsync(Write("costs.csv", "key,title,amount\na,Rent,1\nb,Gas,5\n"), null, WithRate);
+
+        Assert.Equal((1, 1), (report.Changed, report.Unchanged));
+        Assert.Equal([new("Rent", 1, Rate: 9), new("Gas", 5, Rate: 5, Paid: true)], await AllAsync(costs));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task Cells_follow_the_declared_types()
     {
         var costs = await OpenAsync();

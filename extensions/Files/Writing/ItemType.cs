@@ -13,9 +13,25 @@ internal sealed record ItemType(IReadOnlyList<string> Properties, Func<string, T
     public static ItemType Of<T>(ItemSerializer<T> format) where T : notnull =>
         new([.. format.Names], format.TypeOf, value => format.TryRead(value, out _, out string why) ? null : why);
 
+    /// <summary>Returns the app's type, with the app's function that completes an item.</summary>
+    public static ItemType Of<T>(ItemSerializer<T> format, Func<T, T> complete) where T : notnull => Of(format) with
+    {
+        Complete = (change, value) =>
+        {
+            var item = format.Read(value);
+            var (before, after) = (format.Write(change.Key, item), format.Write(change.Key, complete(item)));
+            // The other properties stay as the file and the map have them, so that the row overwrites no more than it must.
+            var computed = after.Properties.Entries.ToArray().Where(property => !before.Has(property.Key, property.Value));
+            return new(change.Key, after.Itself, Literal.Map.FromPairs([.. change.Properties.Entries, .. computed]));
+        },
+    };
+
     /// <summary>Returns the type that a group's rules declare. The app's class, if it is known, must also be able to read each item.</summary>
     public static ItemType Of(IReadOnlyDictionary<string, FieldType> fields, ItemType? ofApp) =>
-        new([.. fields.Keys], ofApp?.TypeOf ?? (_ => null), ofApp?.Validate ?? (_ => null)) { Fields = fields };
+        new([.. fields.Keys], ofApp?.TypeOf ?? (_ => null), ofApp?.Validate ?? (_ => null)) { Fields = fields, Complete = ofApp?.Complete };
+
+    /// <summary>Takes a row's change and the valid item that results from it, and adds the properties that the app computes. May be null.</summary>
+    public Func<StoredItem, Literal, StoredItem>? Complete { get; private init; }
 
     /// <summary>
     /// Returns the cell type that is required by the property for this column, or null if any type may fit.

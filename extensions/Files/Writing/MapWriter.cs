@@ -242,7 +242,7 @@ internal class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions option
             CountUnchanged();
             return null;
         }
-        if (type?.Validate(ValueAfter(change)) is not { } invalidReason) return change;
+        if (type?.Validate(ValueAfter(change)) is not { } invalidReason) return type?.Complete?.Invoke(change, ValueAfter(change)) ?? change;
         RejectRow(row.Line, invalidReason);
         return null;
     }
