@@ -31,18 +31,18 @@ internal sealed class HhsProcess : IAsyncDisposable
     public static HhsProcess Start(params string[] arguments) => StartWith(null, arguments);
 
     /// <summary>Starts with a variable of the environment set.</summary>
-    public static HhsProcess StartWith((string Name, string Value)? variable, params string[] arguments) =>
-        Launch(Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "hhs.exe" : "hhs"), variable, arguments);
+    public static HhsProcess StartWith((string Name, string Value)? variable, params string[] arguments) => Launch("hhs", variable, arguments);
+
+    /// <summary>Starts another program of the tests' folder.</summary>
+    public static HhsProcess StartProgram(string program) => Launch(program, null, []);
 
     /// <summary>Starts a program of the tests' folder, whose managed heap may not exceed a limit.</summary>
-    public static HhsProcess StartWithHeapLimit(string program, long bytes, params string[] arguments)
+    public static HhsProcess StartWithHeapLimit(string program, long bytes, params string[] arguments) =>
+        Launch(program, ("DOTNET_GCHeapHardLimit", $"0x{bytes:X}"), arguments);
+
+    private static HhsProcess Launch(string program, (string Name, string Value)? variable, string[] arguments)
     {
         string executable = Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? $"{program}.exe" : program);
-        return Launch(executable, ("DOTNET_GCHeapHardLimit", $"0x{bytes:X}"), arguments);
-    }
-
-    private static HhsProcess Launch(string executable, (string Name, string Value)? variable, string[] arguments)
-    {
         var start = new ProcessStartInfo(executable)
         {
             RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false,

@@ -3,23 +3,25 @@ using Hhs.Model.Json;
 
 namespace Hhs.Groups.Tests.Items;
 
-/// <summary>Verdicts of the rules of format 2, in a housing association.</summary>
+/// <summary>Verdicts of the rules of format 2, most of them under those of samples/Association.</summary>
 public sealed class AssociationVerdictTests
 {
-    private GroupItems _items = GroupItems.Empty(RuleBook.TryRead(Rules, out _)!);
+    private GroupItems _items = GroupItems.Empty(AssociationRules());
     private long _now = 1_803_924_000;
 
     [Fact]
     public void Shares_must_add_up_to_the_cent()
     {
+        Assert.Equal(Live, Write("Flats", Flat));
         Assert.Equal(Live, Write("Expenses", Expense(0.3, 0.1, 0.2)));
-        Assert.Equal("Shares must add up.", Write("Expenses", Expense(100, 33.33, 33.33, 33.33)));
+        Assert.Equal("The shares must add up.", Write("Expenses", Expense(100, 33.33, 33.33, 33.33)));
         Assert.Equal(RuleJudge.Misfit, Write("Expenses", Expense(0.005, 0.005)));
     }
 
     [Fact]
     public void Increments_of_decimals_are_exact_and_so_is_their_total()
     {
+        _items = GroupItems.Empty(RuleBook.TryRead(AccountRules, out _)!);
         Assert.Equal(Live, Write("Accounts", Account("a", 0.1), Account("b", 99_999_999_999)));
         Assert.Equal(Live, Write("Accounts", Add("a", 0.2), Add("b", -0.2)));
         Assert.Equal("""a{"balance":0.3} b{"balance":99999999998.8}""", _items.Describe("Accounts"));
@@ -31,10 +33,10 @@ public sealed class AssociationVerdictTests
     public void A_member_has_at_most_three_future_bookings_as_time_passes_and_bookings_change()
     {
         Assert.Equal(Live, Write("Bookings", Booking(1, "ann"), Booking(2, "ann"), Booking(3, "ann"), Booking(4, "bob")));
-        Assert.Equal("You have three.", Write("Bookings", Booking(5, "ann")));
+        Assert.Equal(ThreeAlready, Write("Bookings", Booking(5, "ann")));
         Assert.Equal(Live, Write("Bookings", Booking(2, "bob"), Booking(5, "ann")));
-        Assert.Equal("You have three.", Write("Bookings", Booking(6, "bob"), Booking(7, "bob")));
-        Assert.Equal(Live, Write("Bookings", GroupPayloads.Delete("4"), Booking(6, "bob"), Booking(7, "bob")));
+        Assert.Equal(ThreeAlready, Write("Bookings", Booking(6, "bob"), Booking(7, "bob")));
+        Assert.Equal(Live, Write("Bookings", GroupPayloads.Delete(KeyOf(4)), Booking(6, "bob"), Booking(7, "bob")));
         _now += 24 * 3600;
         Assert.Equal(Live, Write("Bookings", Booking(8, "ann")));
     }
@@ -42,13 +44,15 @@ public sealed class AssociationVerdictTests
     [Fact]
     public void A_vote_counts_until_its_deadline_and_again_if_the_clock_goes_back()
     {
-        Assert.Equal(RuleJudge.Misfit, Write("Polls", GroupPayloads.Put("roof", Literal.Map.Of(("closes", "2027-03-01T18:00:01Z")))));
-        Assert.Equal(Live, Write("Polls", GroupPayloads.Put("roof", Literal.Map.Of(("closes", "2027-03-01T18:00:01.000Z")))));
-        var vote = GroupPayloads.Put("ann", Literal.Map.Of(("poll", "roof")));
+        Assert.Equal(Live, Write("Flats", Flat));
+        Assert.Equal(Live, Write("Residents", GroupPayloads.Put("ann", Literal.Map.Of(("name", "Ann"), ("flat", "A1")))));
+        Assert.Equal(RuleJudge.Misfit, Write("Proposals", Proposal("2027-03-01T18:00:01Z")));
+        Assert.Equal(Live, Write("Proposals", Proposal("2027-03-01T18:00:01.000Z")));
+        var vote = GroupPayloads.Put("roof:A1", Literal.Map.Of(("proposal", "roof"), ("yes", true)));
         _now++;
-        Assert.Equal("The vote has closed.", Write("Votes", vote));
+        Assert.Equal("The vote has closed.", Write("Ballots", vote));
         _now--;
-        Assert.Equal(Live, Write("Votes", vote));
+        Assert.Equal(Live, Write("Ballots", vote));
     }
 
     [Fact]
@@ -68,9 +72,9 @@ public sealed class AssociationVerdictTests
         // Only `new` is searched, so the state before has the index only if the judge gives it one. That needs memory for each item.
         var many = Enumerable.Range(0, 5_000).Aggregate(before["Bookings"]!, (items, i) => items.With($"k{i}", Literal.Map.Of(("by", $"p{i}"))));
         _items = GroupItems.Of(before.Rules, before.Maps.Select(map => (map.Name, map.Name == "Bookings" ? WithoutIndexes(many) : ItemMap.Empty)));
-        Assert.Equal("You have three.", Write("Bookings", Booking(6, "ann")));
+        Assert.Equal(ThreeAlready, Write("Bookings", Booking(6, "ann")));
         long allocated = GC.GetAllocatedBytesForCurrentThread();
-        Assert.Equal("You have three.", Write("Bookings", Booking(6, "ann")));
+        Assert.Equal(ThreeAlready, Write("Bookings", Booking(6, "ann")));
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - allocated, 0, 100_000);
 
         object KeysOfAnn() => _items["Bookings"]!.IndexOn("by").KeysOf(RuleValue.Of("ann"));
@@ -141,15 +145,25 @@ public sealed class AssociationVerdictTests
         return (verdict.Reason as Model.Settling.SettledReason.RuleFails)?.Reason ?? verdict.Reason?.GetType().Name ?? Live;
     }
 
+    private static RuleBook AssociationRules() =>
+        RuleSource.TryRead(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "association-rules.json")), out _)!;
+
+    private static Literal.Map Flat => GroupPayloads.Put("A1", Literal.Map.Of(("area", 71)));
+
     private static Literal.Map Expense(double amount, params double[] shares) => GroupPayloads.Put("e", Literal.Map.Of(
-        ("amount", amount), ("shares", new Literal.Array([.. shares.Select(share => Literal.Map.Of(("amount", share)))]))));
+        ("date", "2027-02-01"), ("category", "Water"), ("text", ""), ("amount", amount),
+        ("shares", new Literal.Array([.. shares.Select(share => Literal.Map.Of(("flat", "A1"), ("amount", share)))]))));
+
+    private static Literal.Map Proposal(string closes) => GroupPayloads.Put("roof", Literal.Map.Of(("question", "Renew the roof?"), ("closes", closes)));
 
     private static Literal.Map Account(string key, double balance) => GroupPayloads.Put(key, Literal.Map.Of(("balance", balance)));
 
     private static Literal.Map Add(string key, double amount) => GroupPayloads.Increment(key, Literal.Map.Of(("balance", amount)));
 
     private static Literal.Map Booking(int daysAhead, string by) =>
-        GroupPayloads.Put($"{daysAhead}", Literal.Map.Of(("by", by), ("start", $"2027-03-{1 + daysAhead:00}T07:00:00.000Z")));
+        GroupPayloads.Put(KeyOf(daysAhead), Literal.Map.Of(("by", by), ("start", $"2027-03-{1 + daysAhead:00}T07:00:00.000Z")));
+
+    private static string KeyOf(int daysAhead) => $"{new DateTimeOffset(2027, 3, 1 + daysAhead, 7, 0, 0, TimeSpan.Zero).ToUnixTimeSeconds()}";
 
     private static RuleBook BookWith(string rule) => RuleBook.TryRead(RulesWith(rule), out _)!;
 
@@ -158,15 +172,9 @@ public sealed class AssociationVerdictTests
 
     private const string Live = "live";
 
-    private const string Rules = """
-        { "let": { "futureBookings": "new.Bookings.where('by', after.by).filter(b, b.start > now)" },
-          "maps": {
-            "Accounts": { "fields": { "balance": "decimal(2)" }, "add": {}, "edit": { "Money is only moved.": "net.Accounts.balance == 0" } },
-            "Bookings": { "fields": { "by": "string", "start": "time" }, "add": {}, "edit": {}, "remove": {},
-              "check": { "You have three.": "size(futureBookings) <= 3" } },
-            "Expenses": { "fields": { "amount": "decimal(2)", "shares": "list" }, "add": {}, "edit": {},
-              "check": { "Shares must add up.": "after.shares.map(s, s.amount).sum() == after.amount" } },
-            "Polls": { "fields": { "closes": "time" }, "add": {} },
-            "Votes": { "fields": { "poll": "string" }, "add": { "The vote has closed.": "now < old.Polls[after.poll].closes" } } } }
+    private const string ThreeAlready = "You have three bookings already.";
+
+    private const string AccountRules = """
+        { "maps": { "Accounts": { "fields": { "balance": "decimal(2)" }, "add": {}, "edit": { "Money is only moved.": "net.Accounts.balance == 0" } } } }
         """;
 }
