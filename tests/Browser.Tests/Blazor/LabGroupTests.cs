@@ -1,5 +1,8 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Tests;
 using Hhs.BlazorLab;
+using Hhs.Groups;
 
 namespace Hhs.Browser.Tests.Blazor;
 
@@ -17,7 +20,7 @@ public sealed class LabGroupTests(LabFixture lab) : IClassFixture<LabFixture>
             Objects = new() { FetchTimeout = Hang.Wait },
         });
         await using var ann = await HhsNode.StartAsync(new() { Peers = [relay.Address()], Objects = new() { FetchTimeout = Hang.Wait } });
-        var forum = await ann.Groups.OpenAsync<Forum>("forum", Rules, $"{relay.Address()}");
+        var forum = await ann.Groups.OpenAsync<Club>("forum", Rules, $"{relay.Address()}");
         await forum.Map(maps => maps.Posts).PutAsync("hello", new(forum.Me, "hello"));
 
         var browser = await lab.StartAsync();
@@ -25,6 +28,7 @@ public sealed class LabGroupTests(LabFixture lab) : IClassFixture<LabFixture>
         string bob = await first.CallAsync<string>("OpenGroup", await forum.InviteAsync(MemberRight.Write));
         Assert.True(await first.CallAsync<bool>("PostInGroup", "old"));
         await first.ReturnsAsync("[hello,old]", "GroupRows");
+        await ShareAgendaAsync(forum, first, bob);
 
         await using var second = await lab.OpenAsync(browser, files.Address);
         await second.SwitchToAsync(from: first);
@@ -38,5 +42,47 @@ public sealed class LabGroupTests(LabFixture lab) : IClassFixture<LabFixture>
         await first.ReturnsAsync("Ended", "GroupAccess");
     }
 
-    private const string Rules = """{ "maps": { "Posts": { "add": { "Post in your own name.": "after.by == author" }, "remove": {} } } }""";
+    // Trimming could break any of these: decimals, times, an order, shared text, a conflict, history and a revert.
+    private static async Task ShareAgendaAsync(IGroup<Club> ann, LabPage page, string bob)
+    {
+        var due = new DateTimeOffset(2999, 3, 1, 19, 0, 0, TimeSpan.FromHours(1));
+        var agenda = ann.Map(maps => maps.Agenda);
+        await agenda.PutAsync("roof", new("roof", "It leaks.", 10.25m, due));
+        await page.ReturnsAsync("roof 10.25 2999-03-01 18:00:00Z It leaks.", "Agenda");
+        await page.CallAsync("AddTopic", "shed", 0.1m, due);
+        await page.CallAsync("MoveTopic", "shed", "roof");
+
+        await page.Page.EvaluateExpressionAsync(HoldSends);
+        await page.CallAsync("TypeMinutes", "roof", 8, " badly");
+        await page.CallAsync("SetCost", "roof", 20.75m);
+        await (await ann.TextAsync(maps => maps.Agenda, "roof", topic => topic.Minutes)).InsertAsync(3, "still ");
+        Assert.True(await (await ann.TransactAsync((maps, tx) => tx.Set(maps.Agenda, "roof", topic => topic.Cost, 30.25m))).WhenFinalAsync());
+        await page.Page.EvaluateExpressionAsync("releaseSends()");
+
+        string reason = await page.CallAsync<string>("RetryInGroup");
+        Assert.All(["20.75", "30.25"], cost => Assert.Contains(cost, reason, StringComparison.Ordinal));
+        await Eventually.Holds(async () => (await agenda.GetAsync("roof"))!.Cost == 20.75m, "Ann has the retried cost");
+        Assert.Equal(["shed", "roof"], (await agenda.ToDictionaryAsync()).Keys);
+        Assert.Equal($"{bob} 30.25", await page.CallAsync<string>("RevertTopic", "roof"));
+        await page.ReturnsAsync("shed 0.1 2999-03-01 18:00:00Z |roof 30.25 2999-03-01 18:00:00Z It still leaks badly.", "Agenda");
+    }
+
+    // Keeps the page's writes from the relay, so that Ann's later ones are sealed first.
+    private const string HoldSends = """
+        {
+          const { send } = WebSocket.prototype, held = [];
+          WebSocket.prototype.send = function (data) { held.push([this, data.slice()]); };
+          globalThis.releaseSends = () => {
+            WebSocket.prototype.send = send;
+            for (const [socket, data] of held) socket.send(data);
+          };
+        }
+        """;
+
+    private const string Rules = """
+        { "maps": {
+            "Posts": { "add": { "Post in your own name.": "after.by == author" }, "remove": {} },
+            "Agenda": { "fields": { "minutes": "text", "cost": "decimal(2)", "due": "time", "place": "order" }, "history": true,
+              "add": { "That is past.": "after.due > now" }, "edit": {} } } }
+        """;
 }

@@ -14,7 +14,11 @@ public sealed record Post(string By, string Text);
 
 public sealed record Forum(MapMember<Post> Posts);
 
+public sealed record Topic(string Title, string Minutes, decimal Cost, DateTimeOffset Due, string? Place = null);
+
+public sealed record Club(MapMember<Post> Posts, MapMember<Topic> Agenda);
+
 public sealed record Shop(CountersMember Stock, MapMember<Todo> Orders);
 
-[JsonSerializable(typeof(Todo)), JsonSerializable(typeof(Visit)), JsonSerializable(typeof(Post))]
+[JsonSerializable(typeof(Todo)), JsonSerializable(typeof(Visit)), JsonSerializable(typeof(Post)), JsonSerializable(typeof(Topic))]
 public sealed partial class LabJson : JsonSerializerContext;
