@@ -10,15 +10,12 @@ record House(MapMember<Booking> Bookings);
 
 sealed class Bot : ReceiveActor
 {
-    private IActorRef? _feed;
-
     public Bot(HhsNode node, Ledger ledger)
     {
         node.Groups.OpenAsync<House>("house").PipeTo(Self);
-        Receive<IGroup<House>>(house => _feed = Context.Subscribe(house, after: ledger.Position));
+        Receive<IGroup<House>>(house => Context.Subscribe(house, after: ledger.Position));
         Receive<FinalWrite<House>>(write =>
         {
-            if (!Sender.Equals(_feed)) return;   // left in the mailbox by a restart. It comes again
             var booked = write.ChangesOf(house => house.Bookings).Where(change => change.IsAdded).Select(change => change.Key);
             ledger.Save(write.IsGap ? ["some writes were missed"] : booked, write.Position);   // one transaction of your database
         });
