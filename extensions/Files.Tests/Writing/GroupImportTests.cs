@@ -73,8 +73,7 @@ public sealed class GroupImportTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task Times_decimals_and_texts_get_their_stored_forms_and_survive_an_edited_export()
     {
-        const string Rules = """{ "maps": { "Bookings": { "fields": { "start": "time", "fee": "decimal(2)", "notes": "text" }, "add": {}, "edit": {} } } }""";
-        var bookings = (await Node.Groups.OpenAsync<House>("house", Rules)).Map(all => all.Bookings);
+        var bookings = (await Node.Groups.OpenAsync<House>("house", BookingRules)).Map(all => all.Bookings);
         string file = Write("bookings.csv", "key;start;fee;notes\na;31.03.2027 18:00;12,50;12\nb;2027-03-31T20:00:00+02:00;7;Hall\nc;31.03.2027;0,125;x\n");
         var evening = new DateTimeOffset(2027, 3, 31, 18, 0, 0, TimeSpan.Zero);
 
@@ -153,6 +152,62 @@ public sealed class GroupImportTests : Scratch
         Assert.Equal([new("Rent", 112, "2026-03-31"), new("Gas", 223), new("Oil", 333), new("Tea", 444)], await AllAsync(costs));
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("costs.json"), InlineData("costs.jsonl"), InlineData("costs.tsv")]
+    public async Task Each_format_of_an_export_has_the_versions(string name)
+    {
+        var club = await OpenClubAsync();
+        var costs = club.Map(all => all.Costs);
+        await costs.PutAsync([new("a", new("Rent", 111)), new("b", new("Gas", 222))]);
+        await costs.ExportAsync(At(name));
+        Edit(name, ("111", "112"));
+        await costs.UpdateAsync("a", cost => cost with { Title = "Lease" });
+        await costs.RemoveAsync("b");
+        await club.ForgetAsync();
+
+        await costs.ImportAsync(At(name));
+        Assert.Equal([new("Lease", 112)], await AllAsync(costs));
+
+        await costs.RemoveAsync("a");
+        await club.ForgetAsync();
+        Assert.Equal(0, (await costs.ImportAsync(At(name))).Added);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_change_that_arrives_during_an_import_stays_and_its_line_is_refused()
+    {
+        var costs = await OpenAsync();
+        await costs.PutAsync([new("a", new("Rent", 1)), new("b", new("Gas", 2)), new("c", new("Oil", 3))]);
+        string firstBatch = string.Concat(Enumerable.Repeat(",,1\n", RowWriter.RowsPerBatch));
+        string file = Write("costs.csv", $"key,title,amount\n{firstBatch}a,Rent,11\nb,Gas,12\nc,Tea,13\nd,Ink,14\n");
+
+        var report = await costs.ImportAsync(file, progress: new AfterFirstBatch(async () =>
+        {
+            await costs.PutAsync([new("a", new("Rent", 21)), new("b", new("Biogas", 2)), new("d", new("Pens", 24))]);
+            await costs.RemoveAsync("c");
+        }));
+
+        Assert.Equal([new("Rent", 21), new("Biogas", 12), new("Pens", 24)], await AllAsync(costs));
+        string[] reasons = ["amount has become 21 during the import", "the item was removed during the import", "amount has become 24 during the import"];
+        Assert.Equal(reasons, report.Problems.Skip(RowWriter.RowsPerBatch).Select(problem => problem.Why));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_row_with_a_long_text_can_be_edited_and_copied()
+    {
+        var house = await Node.Groups.OpenAsync<House>("house", BookingRules);
+        var (bookings, notes) = (house.Map(all => all.Bookings), new string('a', 100_000));
+        await bookings.PutAsync("first", new(DateTimeOffset.UnixEpoch, 7.25m, ""));
+        await (await house.TextAsync(all => all.Bookings, "first", booking => booking.Notes)).InsertAsync(0, notes);
+        await bookings.ExportAsync(At("bookings.csv"));
+
+        Edit("bookings.csv", ("7.25", "8.25"));
+        Assert.Equal(1, (await bookings.ImportAsync(At("bookings.csv"))).Changed);
+        Edit("bookings.csv", ("first", "second"));
+        Assert.Equal(1, (await bookings.ImportAsync(At("bookings.csv"))).Added);
+        Assert.Equal(new Booking(DateTimeOffset.UnixEpoch, 8.25m, notes), await bookings.GetAsync("second"));
+    }
+
     [Fact(Timeout = Hang.Test)]
     public async Task A_file_without_versions_undoes_later_changes_only_on_request()
     {
@@ -203,11 +258,23 @@ public sealed class GroupImportTests : Scratch
     private async Task<string> JsonAsync(IReplicatedMap<Cost> costs)
     {
         await costs.ExportAsync(At("all.json"));
-        return await File.ReadAllTextAsync(At("all.json"));
+        return string.Join('\n', (await File.ReadAllLinesAsync(At("all.json"))).Select(line => line.Split(RowVersion.Column)[0]));
     }
 
     private void Edit(string name, params (string Old, string New)[] edits) =>
         Write(name, edits.Aggregate(File.ReadAllText(At(name)), (text, edit) => text.Replace(edit.Old, edit.New, StringComparison.Ordinal)));
 
     private const string IsPositive = "after.amount > 0";
+
+    private const string BookingRules = """
+        { "maps": { "Bookings": { "fields": { "start": "time", "fee": "decimal(2)", "notes": "text" }, "add": {}, "edit": {} } } }
+        """;
+
+    private sealed class AfterFirstBatch(Func<Task> change) : IProgress<int>
+    {
+        public void Report(int value)
+        {
+            if (value == RowWriter.RowsPerBatch) change().GetAwaiter().GetResult();
+        }
+    }
 }

@@ -55,6 +55,18 @@ public sealed class SealTimeTests
         Assert.Empty(Troubles);
     }
 
+    [Theory]
+    [InlineData(6), InlineData(-6)]
+    public void A_wrong_clock_is_still_a_trouble_after_a_start_from_a_snapshot(int minutes)
+    {
+        Relay.ClockError = TimeSpan.FromMinutes(minutes);
+        TakeAndWait("a", seconds: 1);
+
+        Ann.Restart(snapshot: GroupSnapshot.Save(Ann.Replica.Parts, indexes: null));
+
+        Assert.True(Ann.Replica.Condition.IsClockOff);
+    }
+
     [Fact]
     public void A_member_learns_that_her_write_may_miss_a_deadline_while_the_sealer_is_away()
     {

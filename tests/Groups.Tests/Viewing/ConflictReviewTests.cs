@@ -41,6 +41,36 @@ public sealed class ConflictReviewTests
     }
 
     [Theory]
+    [InlineData(false), InlineData(true)]
+    public void In_format_1_a_retry_overwrites_only_a_value_that_was_shown(bool changesAgain)
+    {
+        var retry = SpacePayloads.Resolve(LoseAgainstBob(format: 1), isRetried: true);
+        if (changesAgain)
+        {
+            _group.Seal(Shop.Put("pen", 4));
+            Assert.Contains("has n = 4, and you wrote 2", _group.RefusalOf(retry).Why.Detail, StringComparison.Ordinal);
+        }
+
+        _group.Write(retry);
+        _group.SealPending();
+
+        Assert.Equal("""pen{"n":2}""", _group.Final.Describe());
+    }
+
+    [Fact]
+    public void In_format_1_a_retry_keeps_the_apps_own_condition()
+    {
+        _group.View.Format = 1;
+        var draft = new TransactionDraft(_group.View.Show().Settlement, [SpacePayloads.Condition(Shop.Stock, "absent", "pen/")], isReviewed: true);
+        draft.Add(Shop.Stock, GroupPayloads.Put("pen", Literal.Map.Of(("n", 2))), Literal.Map.Empty);
+        var retry = SpacePayloads.Resolve(_group.Write(draft.ToPayload()), isRetried: true);
+        _group.Seal(Shop.Put("pen", 3));
+        _group.SealPending();
+
+        for (int attempt = 0; attempt < 2; attempt++) Assert.Contains("does not hold", _group.RefusalOf(retry).Why.Detail, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(1), InlineData(2)]
     public void An_addition_does_not_replace_another_members_item(int format)
     {

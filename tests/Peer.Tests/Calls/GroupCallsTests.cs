@@ -57,6 +57,34 @@ public sealed class GroupCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Of_two_forms_that_save_one_property_at_once_the_second_is_refused()
+    {
+        await using var ann = await TownWithPostAsync();
+        var form = (Literal.Map)await ann.AskAsync("map.get", "{'groupMap':'Posts','versionIn':'_rev','key':'p'}");
+        Task Save(string text) => PostsAsync(ann, "save", $"'versionIn':'_rev','key':'p','item':{PageMap.Text(form.With("text", text))}");
+
+        // Answers wait for the commit of the first write, so both forms read the item before either writes.
+        var saves = await ann.Tab.Loop.GetAsync(() => new[] { PostsAsync(ann, "update", "'key':'p','item':{'likes':1}"), Save("first"), Save("second") });
+
+        Assert.Contains("has changed since", (await Assert.ThrowsAsync<HhsException>(() => Task.WhenAll(saves))).Message, StringComparison.Ordinal);
+        _ = Assert.Single(saves, save => save.IsFaulted);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_update_does_not_bring_back_an_item_that_is_removed_while_it_runs()
+    {
+        await using var ann = await TownWithPostAsync();
+        string me = await ann.DoAsync("rules.author");
+
+        await await ann.Tab.Loop.GetAsync(() => Task.WhenAll(
+            ann.DoAsync("space.transact", "{'do':[['Posts','update','p',{'likes':1}]]}"),
+            PostsAsync(ann, "update", $"'key':'p','item':{{'by':{me},'text':'again'}}"),
+            ann.DoAsync("space.transact", "{'do':[['Posts','delete','p']]}")));
+
+        Assert.Equal("null", await PostsAsync(ann, "get", "'key':'p'"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task An_item_without_properties_is_an_empty_object_in_each_read()
     {
         await using var ann = await PageMap.FoundAsync(TownRules.Text);

@@ -110,6 +110,41 @@ public sealed class GroupTextTests : Clubs
         await RefusedAsync("131,072", async () => await (await NotesOfAsync(house)).InsertAsync(0, new('b', 40_000), Cancel));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_revert_puts_an_item_with_a_long_text_back()
+    {
+        var house = await Start("ann").Groups.OpenAsync<House>("house", HouseRules, cancel: Cancel);
+        var agenda = house.Map(h => h.Agenda);
+        await agenda.PutAsync("roof", new("Roof", ""), Cancel);
+        await (await NotesOfAsync(house)).InsertAsync(0, new('語', 131_072), Cancel);
+        await FinalAsync(house.TransactAsync((h, tx) => tx.Remove(h.Agenda, "roof"), Cancel));
+
+        await FinalAsync(house.RevertAsync((await house.HistoryAsync(h => h.Agenda, "roof", cancel: Cancel))[0], Cancel)!);
+
+        Assert.Equal(new("Roof", new('語', 131_072)), await agenda.GetAsync("roof", Cancel));
+        await RefusedAsync("131,072", () => agenda.PutAsync("door", new("Door", new('a', 131_073)), Cancel));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_edit_that_is_sent_again_after_a_restart_is_written_once()
+    {
+        const string Stamp = "AAAAAAAA";
+        await using (var first = Start("ann"))
+        {
+            var house = await first.Groups.OpenAsync<House>("house", HouseRules, cancel: Cancel);
+            await house.Map(h => h.Agenda).PutAsync("roof", new("Roof", "leaks"), Cancel);
+            var before = await NotesOfAsync(house);
+            await before.EditAsync((await before.EditAsync(Position.Empty, [], cancel: Cancel)).Version, [new(0, 0, "It ")], null, Stamp, Cancel);
+            await before.InsertAsync(8, "!", Cancel);
+        }
+        var notes = await NotesOfAsync(await OpenHouseAsync(Start("ann")));
+        var shown = (await notes.EditAsync(Position.Empty, [], cancel: Cancel)).Version;
+
+        var again = await notes.EditAsync(shown, [new(0, 0, "It ")], null, Stamp, Cancel);
+
+        Assert.Equal(("It leaks!", shown), (await notes.TextAsync(cancel: Cancel), again.Written));
+    }
+
     private async Task<(IGroup<House> OfAnn, IGroup<House> OfBob, HhsPeer Ann, HhsPeer Bob, HhsNode Relay)> StartAsync(string notes)
     {
         var relay = await StoringRelayAsync();

@@ -1,0 +1,50 @@
+using Hhs.Model;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Text;
+using static Hhs.Groups.Tests.Texts.Minutes;
+
+namespace Hhs.Groups.Tests.Texts;
+
+/// <summary>Ann takes a change back, but an edit of Bob is sealed first. The text is too long for a condition.</summary>
+public sealed class PutBackTests
+{
+    private static readonly string Long = new('語', 50_000);
+    private readonly Typist _ann, _bob;
+
+    public PutBackTests()
+    {
+        var (start, order, random) = (With(Long), new List<GroupWrite>(), new Random(1));
+        (_ann, _bob) = (new("ann", start, order, random), new("bob", start, order, random));
+    }
+
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public void The_revert_of_an_addition_does_not_remove_a_concurrent_edit(bool isTyping)
+    {
+        Assert.NotNull(_ann.Write(new FeedRevert([FeedChange.Of(new(Map, Key), null, _ann.View.Final, [])])));
+        if (isTyping) _bob.Type(new TextSplice(0, 0, ">"));
+        else _bob.Write(Set("title", "Roof"));
+
+        _bob.Sync();
+        _ann.Sync();
+
+        Assert.NotNull(_ann.View.Final[Map]![Key]);
+        Assert.Single(_ann.Review);
+    }
+
+    [Fact]
+    public void Putting_an_undone_item_back_keeps_concurrent_edits()
+    {
+        var entry = new UndoneEntry(UndoneKind.Item, Map, Key, Literal.Map.Of((Field, Long + "!")));
+        var write = new GroupWrite(_ann.View.NewVersion(), default, Number: 0, entry.ToTransaction(_ann.View.Final[Map]![Key]), "ann", null, IsOwn: true);
+        _ann.View.AddToReview(write, EntryJudge.Refusal(entry.Reason));
+
+        Assert.True(_ann.Resolve(write.Id, "retry"));
+        _bob.Type(new TextSplice(0, 0, ">"));
+        _bob.Write(Set("title", "Roof"));
+        _bob.Sync();
+        _ann.Sync();
+
+        Assert.Equal(Literal.Map.Of((Field, $">{Long}!"), ("title", "Roof")), _ann.View.Final[Map]![Key]);
+    }
+}
