@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Hhs.Bench.Mutations;
 
 /// <summary>Switches the rules of groups off in turn, and runs the test class that has to notice each.</summary>
-/// <remarks>All faults are in one copy of the sources, each behind a switch. Only <c>tests/Groups.Tests</c> is built, and only once.</remarks>
+/// <remarks>All faults are in one copy of the sources, each behind a switch. Each suite that has to notice one is built once.</remarks>
 internal static class GroupMutantsScenario
 {
     /// <summary>Tries the faults whose names begin with one of the given ones, or all of them. Returns how many were missed.</summary>
@@ -12,11 +12,16 @@ internal static class GroupMutantsScenario
         var copy = new SourceCopy("group-mutants");
         var all = Mutation.Read(copy.Read("bench/Tools/Mutations/GroupMutations.txt"));
         var changed = all.GroupBy(one => one.File).ToDictionary(some => some.Key, some => some.Aggregate(copy.Read(some.Key), (text, one) => one.Apply(text)));
-        copy.Restore([.. changed, new("src/Groups/Fault.cs", Switch)]);
-        string tests = copy.BuildTests("tests/Groups.Tests");
+        copy.Restore([.. changed, Mutation.Switch]);
 
         var faults = all.Where(one => names.Split(',').Any(name => one.Name.StartsWith(name, StringComparison.Ordinal))).ToList();
-        foreach (string checker in faults.Select(one => one.Checker).Distinct())
+        Dictionary<string, string> assemblies = [];
+        foreach (var checkers in faults.Select(one => one.Checker).Distinct().GroupBy(checker => SuiteOf(checker, copy)))
+        {
+            string assembly = copy.BuildTests(checkers.Key);
+            foreach (string checker in checkers) assemblies[checker] = assembly;
+        }
+        foreach (var (checker, tests) in assemblies)
         {
             if (FirstFailure(tests, checker, fault: "") is { } test) throw new InvalidOperationException($"{test} fails without any fault");
         }
@@ -24,7 +29,7 @@ internal static class GroupMutantsScenario
         int missed = 0;
         foreach (var one in faults)
         {
-            string? test = FirstFailure(tests, one.Checker, one.Name);
+            string? test = FirstFailure(assemblies[one.Checker], one.Checker, one.Name);
             if (test is null) missed++;
             to.WriteLine($"{one.Name,-30} {test ?? $"MISSED by {one.Checker}"}");
         }
@@ -32,6 +37,10 @@ internal static class GroupMutantsScenario
         to.WriteLine($"{faults.Count - missed} of {faults.Count} noticed");
         return missed;
     }
+
+    private static string SuiteOf(string checker, SourceCopy copy) =>
+        Array.Find(Suites, suite => copy.FilesOf(suite).Any(file => Path.GetFileNameWithoutExtension(file) == checker))
+        ?? throw new InvalidDataException($"no suite has the class {checker}");
 
     private static string? FirstFailure(string tests, string checker, string fault)
     {
@@ -44,12 +53,5 @@ internal static class GroupMutantsScenario
         return failure?.Replace("Hhs.Groups.Tests.", "", StringComparison.Ordinal).Trim();
     }
 
-    private const string Switch = """
-        namespace Hhs.Model;
-        internal static class Fault
-        {
-            private static readonly string? On = System.Environment.GetEnvironmentVariable("HHS_FAULT");
-            public static bool IsOn(string name) => name == On;
-        }
-        """;
+    private static readonly string[] Suites = ["tests/Groups.Tests", "tests/Model.Tests"];
 }

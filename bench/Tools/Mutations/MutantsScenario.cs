@@ -16,7 +16,7 @@ internal static class MutantsScenario
         var copy = new SourceCopy("mutants");
         var changed = Mutation.Read(copy.Read(Table)).GroupBy(one => one.File)
             .ToDictionary(some => some.Key, some => some.Aggregate(copy.Read(some.Key), (text, one) => one.Apply(text)));
-        copy.Restore([.. changed, new("src/Model/Fault.cs", Switch), new(Table, copy.Read(Table))]);
+        copy.Restore([.. changed, Mutation.Switch, new(Table, copy.Read(Table))]);
         copy.Build(SourceCopy.Projects[^1]);
         copy.Build("extensions/Hosting");   // The simulated server runs this project's rights and sockets.
         return copy.Run("mutants-world", names, $"{tried}");
@@ -71,14 +71,4 @@ internal static class MutantsScenario
 
     private const int Seeds = 300;
     private const string Table = "bench/Tools/Mutations/Mutations.txt";
-
-    private const string Switch = """
-        namespace Hhs.Model;
-        public static class Fault
-        {
-            public static string? On = System.Environment.GetEnvironmentVariable("HHS_FAULT");
-            public static bool IsReached;
-            public static bool IsOn(string name) => name == On && (IsReached = true);
-        }
-        """;
 }

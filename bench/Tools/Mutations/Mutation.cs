@@ -9,6 +9,17 @@ namespace Hhs.Bench.Mutations;
 /// <param name="New">What stands there instead.</param>
 internal sealed record Mutation(string Name, string Checker, string? Step, string File, string Old, string New)
 {
+    /// <summary>The file and text of the class that switches one fault on. It is in the lowest project, so that all others see it.</summary>
+    public static KeyValuePair<string, string> Switch => new("src/Model/Fault.cs", """
+        namespace Hhs.Model;
+        public static class Fault
+        {
+            public static string? On = System.Environment.GetEnvironmentVariable("HHS_FAULT");
+            public static bool IsReached;
+            public static bool IsOn(string name) => name == On && (IsReached = true);
+        }
+        """);
+
     /// <summary>Reads the table: four lines a fault, with a line of its own between two; <c>#</c> begins a comment.</summary>
     public static IReadOnlyList<Mutation> Read(string table) =>
         [.. table.Split('\n').Select(line => line.TrimEnd()).Where(line => line.Length > 0 && line[0] != '#').Chunk(4).Select(Of)];
