@@ -13,7 +13,7 @@ namespace Hhs.Groups;
 /// </para>
 /// <para>
 /// A change of members returns once it is sealed. If you cancel it, or the sealer stays away for a minute, the exception says what the call
-/// has waited for. The request then stays queued, also after a restart.
+/// has waited for. The request then stays queued, also after a restart. Meanwhile, a call that this request would undo is refused.
 /// </para>
 /// <para>An instance is thread-safe. It stays with its group, even if another group gets the name. Source: docs/peer-to-peer/groups.md.</para>
 /// </remarks>
@@ -42,7 +42,10 @@ public interface IGroup<T> where T : class
     IReplicatedMap<TItem> Map<TItem>(Func<T, MapMember<TItem>> map) where TItem : notnull;
 
     /// <summary>Returns a text that several members can type into at once: <c>TextAsync(h => h.Agenda, "roof", a => a.Notes)</c>.</summary>
-    /// <remarks>Each edit is a transaction that the rules judge. The text is empty while the item is missing, and an edit is then refused.</remarks>
+    /// <remarks>
+    /// Each edit is a transaction that the rules judge. The text is empty while the item is missing, and an edit is then refused.
+    /// It has no history, such as <c>AuthorsAsync</c>. Once the group has forgotten its past, offline edits still apply, but no earlier edit can be undone.
+    /// </remarks>
     /// <exception cref="HhsException">The rules do not declare the property as a <c>text</c>.</exception>
     Task<TextHandle> TextAsync<TItem>(
         Func<T, MapMember<TItem>> map, string key, Expression<Func<TItem, string?>> property, CancellationToken cancel = default) where TItem : notnull;
@@ -92,6 +95,7 @@ public interface IGroup<T> where T : class
     Task<string> RulesAsync(CancellationToken cancel = default);
 
     /// <summary>Replaces the rules, if their present <c>amend</c> allows it. Existing items are not judged again.</summary>
+    /// <remarks>An old app ignores a new map, and its edits keep a new field. A new app cannot write to a map until the rules declare it.</remarks>
     /// <param name="rules">The new text.</param>
     /// <param name="key">The value that <c>amend</c> sees as <c>key</c>, such as the key of a proposal.</param>
     /// <param name="cancel">Cancels the wait.</param>
@@ -128,6 +132,10 @@ public interface IGroup<T> where T : class
         where TItem : notnull;
 
     /// <summary>Takes back the changes that a write from the feed or a history lists, with a new transaction that the rules judge.</summary>
+    /// <remarks>
+    /// It restores old values, deletes typed characters, and inserts deleted ones again. It subtracts an increment each time that you call it.
+    /// It removes an added item if that is unchanged, and puts a removed one back if its key is free.
+    /// </remarks>
     /// <returns>The outcome, or null if nothing of the write is left to take back.</returns>
     /// <exception cref="TransactionRefusedException">A rule does not allow it.</exception>
     /// <exception cref="HhsException">A later write has replaced one of its values, or it is a gap.</exception>
@@ -170,8 +178,10 @@ public interface IGroup<T> where T : class
     Task SetRightAsync(string person, MemberRight right, string? words = null, CancellationToken cancel = default);
 
     /// <summary>Removes a member with all her devices. To leave, pass <see cref="Me"/>.</summary>
-    /// <remarks>It closes the invitations that she made or used. Removing somebody else also closes all invitations for several people.</remarks>
-    /// <remarks>She keeps what she has read, but cannot read later writes or change an item. Her writes that were not sealed are refused.</remarks>
+    /// <remarks>
+    /// It closes the invitations that she made or used. Removing somebody else also closes all invitations for several people.
+    /// She keeps what she has read, but cannot read later writes or change an item. Her writes that were not sealed are refused.
+    /// </remarks>
     /// <param name="person">The member's id.</param>
     /// <param name="words">An owner's recovery phrase, which the removal of an owner needs. Null takes the phrase that is still stored on this device.</param>
     /// <param name="cancel">Cancels the wait.</param>

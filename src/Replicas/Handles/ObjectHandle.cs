@@ -325,7 +325,10 @@ public sealed class ObjectHandle
         SendAsync<SyncProgress>(ObjectProtocol.GetProgress.Instance, cancel);
 
     /// <summary>Returns true if a relay or another peer has stored an entry, and false while the entry is only on this device.</summary>
-    /// <remarks>It works offline. Attachments are uploaded separately. Source: docs/peer-to-peer/sharing.md#delivery.</remarks>
+    /// <remarks>
+    /// It works offline. Attachments are uploaded separately. An object without rules records deliveries only from the first call after each start.
+    /// Source: docs/peer-to-peer/sharing.md#delivery.
+    /// </remarks>
     /// <exception cref="HhsException">This device has only a partial copy.</exception>
     public async Task<bool> IsDeliveredAsync(ContentHash entry, CancellationToken cancel = default)
     {

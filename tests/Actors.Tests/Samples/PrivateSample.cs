@@ -4,7 +4,7 @@ using Hhs.Actors.Settings;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The sample of docs/peer-to-peer/encryption.md.</summary>
+/// <summary>The sample of docs/peer-to-peer/sharing.md.</summary>
 public sealed class PrivateSample
 {
     [Fact(Timeout = Hang.Test)]

@@ -8,7 +8,7 @@ namespace Hhs.Model;
 /// The plan undoes the removal, and repeats it in a new entry that comes after the late texts.
 /// Both steps are in one entry, so the removed member has access at no version, and nobody sends them a key.
 /// The plan also cancels the other changes that were ignored because of the removal, which would otherwise take effect.
-/// Source: docs/peer-to-peer/encryption.md#a-removed-members-changes-are-missing.
+/// Source: docs/protocol/security.md#invitations-and-removals.
 /// </remarks>
 /// <param name="obj">The private object.</param>
 /// <param name="at">The version that the changes are based on.</param>

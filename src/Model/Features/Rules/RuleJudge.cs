@@ -6,7 +6,7 @@ namespace Hhs.Model;
 /// <remarks>
 /// The caller has checked the writer's right and the preconditions, and has applied the operations. Two checks remain:
 /// first each changed item must fit its map's fields, and then each must pass its rules. Maps, keys and reasons are taken in ordinal order.
-/// The verdict depends only on the arguments, so all devices agree on it. Source: docs/reference/rules.md#verdicts.
+/// The verdict depends only on the arguments, so all devices agree on it. Source: docs/protocol/rules.md#verdicts.
 /// </remarks>
 internal static class RuleJudge
 {

@@ -169,6 +169,8 @@ public interface IReplicatedMap<T> where T : notnull
     /// <remarks>
     /// If the invitation gives access to a private map, the call waits until you are a member.
     /// If no peer that has the invitation can be reached, it returns with a warning, and the join continues in the background. Until then, reads throw.
+    /// It does not time out while entries arrive. To show the progress, poll <c>Entries</c> of the object's <c>StatusAsync</c>, after <c>WhenHereAsync</c>.
+    /// Get that handle with <c>IdOfAsync</c> and <c>FollowAsync</c> each time, because the join moves the name. Peers announce no total.
     /// </remarks>
     /// <exception cref="HhsException">
     /// This map already has items (see <see cref="JoinWithItemsAsync"/>), the text is not an invitation to a map, or it is used up, revoked or expired.

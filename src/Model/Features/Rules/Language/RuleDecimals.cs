@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Hhs.Model;
 
 /// <summary>Converts between stored numbers and decimals. A decimal is a whole number of <i>units</i>, which are ten-thousandths.</summary>
-/// <remarks>Source: docs/reference/rules.md#decimals.</remarks>
+/// <remarks>Source: docs/protocol/rules.md#decimals.</remarks>
 internal static class RuleDecimals
 {
     public const long UnitsInOne = 10_000;

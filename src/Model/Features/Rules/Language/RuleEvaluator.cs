@@ -6,7 +6,7 @@ namespace Hhs.Model;
 /// <remarks>
 /// The count decides verdicts, so it is part of the format and never changes. Each evaluated node of the syntax tree costs one step.
 /// An operator also pays for the size of its operands before it works on them, so the steps bound time and memory.
-/// Errors are values, as in CEL. An instance belongs to one thread. Source: docs/reference/rules.md#steps.
+/// Errors are values, as in CEL. An instance belongs to one thread. Source: docs/protocol/rules.md#steps.
 /// </remarks>
 internal sealed class RuleEvaluator(IRuleScope scope, int stepsBefore = 0)
 {

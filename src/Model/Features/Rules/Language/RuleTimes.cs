@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Hhs.Model;
 
 /// <summary>Reads and writes the times and durations of rules. Both count milliseconds, and a time counts them from 1970 in UTC.</summary>
-/// <remarks>The accepted texts decide verdicts, so no parser of the runtime reads them. Source: docs/reference/rules.md#times.</remarks>
+/// <remarks>The accepted texts decide verdicts, so no parser of the runtime reads them. Source: docs/protocol/rules.md#times.</remarks>
 internal static class RuleTimes
 {
     /// <summary>An example of the stored form, for messages.</summary>

@@ -55,6 +55,7 @@ public sealed class UserDevices
     /// Maps, lists and logs that are open switch to the replacement.
     /// If those devices have no such name, or no peer answers, the replacement is a new, empty object that the phrase can recover.
     /// Items that are added during the call are copied to the replacement, and also stay in <c>NAME-old</c>.
+    /// A group that this device has founded, and that the user has not used, is replaced too. Open its name again afterwards.
     /// An object that you joined while your phrase was not on the device becomes readable when another member's device is online.
     /// </remarks>
     /// <param name="words">Your recovery phrase.</param>
@@ -69,6 +70,7 @@ public sealed class UserDevices
     /// <remarks>
     /// Your other devices receive the revocation, and apply it to the objects that they have. The revoked device's invitations are closed.
     /// Its changes count only if this device has already received them, so the call first syncs with the connected peers.
+    /// If a group's sealer is away, the call throws and names the group, and the removal stays queued.
     /// </remarks>
     /// <param name="words">Your recovery phrase.</param>
     /// <param name="device">The device's key id, from <see cref="ListAsync"/>.</param>
