@@ -1,7 +1,7 @@
 // Lints JavaScript and TypeScript files with ESLint, and checks the JSDoc types of those that ship. `.ci/check-scripts` installs and runs it.
 // The files in exempt.txt were written before these checks existed. Do not add to that list.
 import { readdirSync, readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import js from '@eslint/js';
 import { ESLint } from 'eslint';
@@ -65,9 +65,33 @@ function checkTypes(files) {
   return problems.length + differences.length;
 }
 
+/**
+ * In a circle of imports, a module can run before one that it needs.
+ * @param {string[]} files
+ * @returns {number} The number of circles, which it also prints.
+ */
+function checkImports(files) {
+  const done = new Set();
+  let circles = 0;
+
+  function visit(file, path) {
+    if (path.includes(file)) {
+      console.log(`a circle of imports: ${[...path.slice(path.indexOf(file)), file].join(' > ')}`);
+      circles++;
+    } else if (files.includes(file) && !done.has(file)) {
+      const { importedFiles } = ts.preProcessFile(readFileSync(file, 'utf8'));
+      for (const { fileName } of importedFiles) visit(posix.join(posix.dirname(file), fileName), [...path, file]);
+      done.add(file);
+    }
+  }
+
+  for (const file of files) visit(file, []);
+  return circles;
+}
+
 const exempt = new Set(readFileSync(new URL('exempt.txt', import.meta.url), 'utf8').split(/\r?\n/));
 const scripts = findScripts('').filter(file => !exempt.has(file));
 const sources = scripts.filter(file => ['src/', ...groupFolders].some(folder => file.startsWith(folder)) || /^extensions\/\w+\//.test(file));
-const problems = await lint(scripts) + checkTypes(sources);
+const problems = await lint(scripts) + checkTypes(sources) + checkImports(sources.filter(file => file.includes('/group-app/')));
 console.log(`${scripts.length} scripts linted, ${sources.length} type-checked, ${problems} problems`);
 process.exitCode = problems === 0 ? 0 : 1;

@@ -1,6 +1,6 @@
 // Shows another member's version of the fields that the user has changed too, and lets her choose.
-import { button } from './controls.js';
-import { h, patch } from './dom.js';
+import { h, isFirstClick, patch } from './dom.js';
+import { hideError } from './errors.js';
 import { hasLines, labelOf, textOf } from './fields.js';
 
 /** @import { Field, Value } from './fields.js' */
@@ -21,13 +21,24 @@ export async function showConflicts(form, conflicts) {
 
 /** @param {Conflict} conflict */
 function card({ name, field, theirs, choose }) {
+  /** @type {(label: string, choice: Parameters<typeof choose>[0]) => Promise<HTMLElement>} */
+  function button(label, choice) {
+    /** @param {MouseEvent} event */
+    function onclick(event) {
+      if (!isFirstClick(event)) return;
+      hideError();
+      choose(choice);
+    }
+    return h('button.quiet', { type: 'button', onclick }, label);
+  }
+
   return h('article.notice', { 'data-key': name },
     h('b', { role: 'status' }, `Somebody else has also changed “${labelOf(field)}”`),
     h('small', {}, 'Their version:'),
     h('p.text.quote', { dir: 'auto' }, textOf(field, theirs) || '(empty)'),
     hasLines(field) && h('small', {}, 'You choose only for the lines that you have both changed.'),
     h('div.actions', {},
-      hasLines(field) && button('Keep both', () => choose('both')),
-      button('Keep mine', () => choose('mine')),
-      button('Keep theirs', () => choose('theirs'))));
+      hasLines(field) && button('Keep both', 'both'),
+      button('Keep mine', 'mine'),
+      button('Keep theirs', 'theirs')));
 }

@@ -1,5 +1,5 @@
 // Buttons and forms that show their failures, such as a rule's reason for a refusal.
-import { h } from './dom.js';
+import { h, isFirstClick } from './dom.js';
 import { saveDraft, sendDraft } from './drafts.js';
 import { redraw } from './drawing.js';
 import { runButton } from './edits.js';
@@ -132,12 +132,6 @@ function rowsFor(text) {
   const rows = text.split('\n').reduce((sum, line) => sum + Math.max(1, Math.ceil(line.length / RowLength)), 0);
   return Math.min(rows + 1, RowsMax);
 }
-
-/**
- * A write can be faster than a double click. The second click would repeat it, or hit the button that has moved there.
- * @param {MouseEvent} event
- */
-const isFirstClick = event => event.detail <= 1;
 
 /** @param {HTMLFormElement} form */
 function valuesOf(form) {

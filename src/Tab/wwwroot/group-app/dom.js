@@ -62,6 +62,12 @@ export function patch(shown, wanted) {
 }
 
 /**
+ * A write can be faster than a double click. The second click would repeat it, or hit the button that has moved there.
+ * @param {MouseEvent} event
+ */
+export const isFirstClick = event => event.detail <= 1;
+
+/**
  * Browsers ignore the attribute `value` of these two elements. A form would then save the first option, or an empty text.
  * @param {HTMLElement} element
  * @param {unknown} value
