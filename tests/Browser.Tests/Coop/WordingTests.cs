@@ -85,7 +85,7 @@ public sealed class WordingTests(ChromiumFixture chromium) : IClassFixture<Chrom
         string[] codes = [.. Enum.GetNames<RejectCode>(), "Unknown", "Closed", "Cleared", "Dropped", "SignedOut", "Failed"];
         string[] sentences = await ann.Page.EvaluateFunctionAsync<string[]>("""
             async codes => {
-              const [{ messageOf }, { HhsError }] = [await import('/group-app/errors.js'), await import('/hhs.js')];
+              const [{ messageOf }, { HhsError }] = [await import('/group-app/sentences.js'), await import('/hhs.js')];
               const refusals = [
                 group.map('Posts').put('x', { colour: 'red' }), group.transact([['Posts', 'update', group.newKey(), { text: 'x' }]]),
                 group.space.remove(group.me), group.space.takeOver({ words: (await group.hhs.words()).split(/\s+/, 2).join(' ') }),

@@ -12,7 +12,10 @@ export async function describe(group, [map, action, key, value]) {
     if (action === 'put') return { title: `Your loan: ${tool}` };
     return { title: `Your return: ${tool}`, reason: 'Your return came too late, and has changed nothing.', canRetry: false };
   }
-  if (map === 'Votes' && item) return { title: `Your vote: ${(await group.map('Polls').get(item.poll))?.question ?? 'a poll'}` };
+  if (map === 'Votes' && item) {
+    const poll = await group.map('Polls').get(key.slice(0, key.lastIndexOf(':')));   // a changed vote has only its new answer
+    return { title: `Your vote: ${poll?.question ?? 'a poll'}` };
+  }
   if (map === 'Payments' && item) return { title: `Your payment of ${item.minutes} min to ${group.nameOf(item.to)}` };
   if (map === 'Posts' && action === 'put') return { title: `Your post: ${item.text}` };
   return {};

@@ -1,4 +1,5 @@
 // Builds elements, and updates the page with them. A string always becomes text, never HTML.
+import { messageOf } from './sentences.js';
 
 /** @typedef {import('../group-app.js').Child} Child */
 
@@ -10,7 +11,7 @@ const handlersOf = new WeakMap();
 
 /**
  * An element. Its children may be promises, so a screen can ask the store while it draws.
- * Children and attributes that are `false`, `null` or `undefined` are left out.
+ * Children and attributes that are `false`, `null` or `undefined` are left out. In a `section`, a child that fails leaves the others in place.
  * @param {string} tag A name with classes, such as `p.hint`.
  * @param {Record<string, unknown>} attributes Also handlers, such as `onclick`. `data-key` identifies the element among its siblings.
  * @param {...Child} children
@@ -28,9 +29,23 @@ export async function h(tag, attributes, ...children) {
   }
   element.classList.add(...classes);
   setHandlers(element, handlers);
-  element.append(...await resolve(children));
+  const parts = name === 'section' ? children.map(guardedEach) : children;
+  element.append(...await resolve(parts));
   if (isPresent(attributes.value)) showValue(element, attributes.value);
   return element;
+}
+
+/**
+ * Draws a part of the page, or a notice in its place if it fails.
+ * @param {() => Child} draw
+ */
+export async function guarded(draw) {
+  try {
+    return await resolve(draw());
+  } catch (failure) {
+    console.error(failure);
+    return h('article.notice', {}, h('b', { role: 'status' }, 'This part of the page has failed'), h('p', {}, messageOf(failure)));
+  }
 }
 
 /**
@@ -88,6 +103,9 @@ function focusInPlace(element) {
   element.focus();
   scrollTo({ left, top, behavior: 'instant' });
 }
+
+/** @type {(child: Child) => Child} */
+const guardedEach = child => Array.isArray(child) ? child.map(guardedEach) : guarded(() => child);
 
 /** @param {unknown} value */
 const isPresent = value => value !== false && value !== null && value !== undefined;

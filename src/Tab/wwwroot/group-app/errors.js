@@ -1,8 +1,5 @@
 // Shows failures. index.html loads this file by itself, so that it also reports a syntax error in the app.
-import { failureText, Unexpected, withoutIds } from './sentences.js';
-
-/** A bug's own text, such as a `TypeError`'s, helps only the app's developer. */
-const isDeveloping = ['localhost', '127.0.0.1'].includes(location.hostname);
+import { messageOf } from './sentences.js';
 
 const box = /** @type {HTMLElement} */ (document.getElementById('error'));
 const [message, close] = box.children;
@@ -13,18 +10,6 @@ addEventListener('keydown', event => {
   if (event.key === 'Escape') hideError();
 });
 addEventListener('error', onScriptError, { capture: true });   // a failed download does not bubble
-
-/**
- * The sentence that a member reads. A plain `Error` has one already. The text of any other failure goes to the console.
- * @param {unknown} failure
- */
-export function messageOf(failure) {
-  if (!(failure instanceof Error)) return withoutIds(String(failure));
-  if (failure.name === 'Error') return withoutIds(failure.message);
-  console.warn(failure);
-  if (failure.name === 'HhsError') return failureText(/** @type {import('../hhs.js').HhsError} */ (failure));
-  return isDeveloping ? withoutIds(failure.message) : Unexpected;
-}
 
 /** @param {unknown} failure */
 export function showError(failure) {

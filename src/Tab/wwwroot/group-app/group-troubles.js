@@ -1,6 +1,6 @@
 // Notices about the member's access and the group's troubles, each with the action that helps.
 import { button, folded, notice } from './controls.js';
-import { h } from './dom.js';
+import { guarded, h } from './dom.js';
 import { move, mustMove } from './moving.js';
 import { hasLeft } from './owners.js';
 import { phraseForm } from './phrase.js';
@@ -54,7 +54,7 @@ export async function groupTroubles(group) {
   return [
     access === 'none' && !has(group, 'notAdmitted') && notice('You are not in this group yet', h('p', {}, 'If this stays, ask a manager for a new link.')),
     access === 'read' && notice('You can only read in this group'),
-    shown.map(trouble => notices[trouble.kind](group, trouble)),
+    shown.map(trouble => guarded(() => notices[trouble.kind](group, trouble))),
   ];
 }
 

@@ -1,6 +1,6 @@
 // Joins a group by an invitation, which can also be one to a space of the old format.
-import { messageOf } from './errors.js';
 import { groupIdOf } from './invitations.js';
+import { messageOf } from './sentences.js';
 import { isOldFormat, isUpgraded } from './upgrade.js';
 
 /** @import { Group, HhsError } from '../hhs.js' */

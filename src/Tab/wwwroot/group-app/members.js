@@ -1,7 +1,7 @@
 // Rules do not govern membership. The library's own rights do: managers invite and remove, and owners appoint managers and owners.
 import { button, folded } from './controls.js';
 import { dayOf } from './days.js';
-import { h } from './dom.js';
+import { guarded, h } from './dom.js';
 import { deletionQuestion, erasureQuestion } from './erasure.js';
 import { invitationsCard, knowsOpenLink } from './invitations.js';
 import { demotionQuestion, promotionQuestion, secondOwnerAdvice } from './owners.js';
@@ -51,7 +51,7 @@ function memberCard(group, app, { person, right }) {
     group.personRow(person, [roles[right], person === group.me && 'you', admissionOf(group, person)].filter(Boolean).join(' · ')),
     group.hasNamesake(person) && h('p.hint', {}, 'This name appears twice. One person may have joined again, or somebody has taken another’s name.'),
     h('div.actions', {},
-      app.memberActions?.(group, person),
+      guarded(() => app.memberActions?.(group, person)),
       clearName(group, person),
       outranks && group.isOwner && button(`Make ${roles[otherRight]}`, () => group.space.setRight(person, otherRight)),
       changesOwners && right !== 'own' && button('Make owner', () => ask(promotionQuestion, person)),

@@ -1,5 +1,5 @@
 // Finds and deletes a person's items. An item is hers if its field `by` is her id, or its key ends with her id.
-import { messageOf } from './errors.js';
+import { messageOf } from './sentences.js';
 
 /** @import { Group, Operation } from './group.js' */
 /** @import { App } from './start.js' */

@@ -1,8 +1,6 @@
 // The frame around the screens: the connection, the tabs, and the notices.
-import { notice } from './controls.js';
-import { h } from './dom.js';
+import { guarded, h } from './dom.js';
 import { erasureNotice } from './erasure.js';
-import { messageOf } from './errors.js';
 import { groupTroubles } from './group-troubles.js';
 import { closedLinkNotice } from './invitations.js';
 import { members } from './members.js';
@@ -32,25 +30,15 @@ export async function page(group, app) {
     .map(([title, screen]) => ({ title, screen, hash: `#${encodeURIComponent(title.toLowerCase())}` }));
   const shown = tabs.find(tab => tab.hash === location.hash) ?? tabs[0];
 
-  /**
-   * A part that fails leaves the others in place, so that an owner can still adopt rules or remove a member.
-   * @param {(group: Group, app: App) => Child} part
-   */
-  async function draw(part) {
-    try {
-      return [...(await h('div', {}, part(group, app))).childNodes];
-    } catch (failure) {
-      console.error(failure);
-      return notice('This part of the page has failed', h('p', {}, messageOf(failure)));
-    }
-  }
+  /** @type {(part: (group: Group, app: App) => Child) => Child} An owner can still adopt rules or remove a member if another part fails. */
+  const draw = part => guarded(() => part(group, app));
 
   const isAppScreen = shown.screen !== members && shown.screen !== settings;
   return h('div', {},
     header(group, app),
     h('nav', {}, tabs.map(tab => h('a', { href: tab.hash, 'aria-current': tab === shown && 'page' }, tab.title))),
     h('main', { 'data-key': shown.hash },
-      deviceTroubles(group.hhs),
+      guarded(() => deviceTroubles(group.hhs)),
       ...notices.map(draw),
       h('div.screen', { 'data-drafts': isAppScreen && group.space.id }, draw(shown.screen))));
 }

@@ -1,6 +1,6 @@
 // The member's own transactions that were rolled back, and all that the group has undone.
 import { button } from './controls.js';
-import { h } from './dom.js';
+import { guarded, h } from './dom.js';
 import { dropSettledDrafts, loadSentDraft } from './draft-storage.js';
 import { reopenDraft, replacedEntries } from './drafts.js';
 import { isFailedCondition } from './edits.js';
@@ -27,8 +27,8 @@ export async function review(group, app) {
   const replaced = own.filter(work => replacedEntries.delete(work.entry));
   for (const { entry } of replaced) await group.space.dismiss(entry);
   await dropSettledDrafts(group);
-  const cards = own.filter(work => !replaced.includes(work)).map(work => card(group, app, work));
-  return Promise.all([undoneNotice(group, all.filter(work => work.isUndone)), ...cards]);
+  const cards = own.filter(work => !replaced.includes(work)).map(work => guarded(() => card(group, app, work)));
+  return [guarded(() => undoneNotice(group, all.filter(work => work.isUndone))), ...cards];
 }
 
 /**
@@ -41,7 +41,7 @@ async function card(group, app, work) {
   const operations = /** @type {Operation[]} */ (work.do ?? []);
   const [first] = operations;
   const summary = first ? await summaryOf(group, first) : { title: 'Your change of the rules', texts: [] };
-  const description = first ? await app.describe?.(group, first) : { canRetry: false };
+  const description = first ? await describe(group, app, first) : { canRetry: false };
   const isOvertaken = isFailedCondition(work.reason);
   const { title = summary.title, reason = await reasonOf(group, work, first), canRetry = !isOvertaken } = description ?? {};
   // Only the group can write typed passages again. The app never makes that operation, so its type lacks it.
@@ -63,6 +63,21 @@ async function card(group, app, work) {
       sent && group.canWrite && button('Edit again', () => reopenDraft(work.entry, sent), 'button'),
       isAllowed && button(isConflict ? 'Use mine' : 'Retry', () => group.space.retry(work.entry), 'button'),
       button('Dismiss', () => group.space.dismiss(work.entry))));
+}
+
+/**
+ * The member must get her notice also if the app cannot describe the write.
+ * @param {Group} group
+ * @param {App} app
+ * @param {Operation} first
+ */
+async function describe(group, app, first) {
+  try {
+    return await app.describe?.(group, first);
+  } catch (failure) {
+    console.error(failure);
+    return undefined;
+  }
 }
 
 /**

@@ -1,7 +1,7 @@
 // Compares the rules of the running page with the group's. If they differ, the site's newest file tells which side is behind.
 import { redraw } from './drawing.js';
-import { messageOf } from './errors.js';
 import { fetchText, requireNames } from './rules-file.js';
+import { messageOf } from './sentences.js';
 
 /** @import { HhsError } from '../hhs.js' */
 /** @import { Group } from './group.js' */

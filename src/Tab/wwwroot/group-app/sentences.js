@@ -3,7 +3,7 @@
 /** @typedef {[pattern: RegExp, sentence: string][]} Table The first match counts. A sentence can quote its pattern's groups as `$1`. */
 
 const AskForLink = 'Ask a manager for a new link.';
-export const Unexpected = 'That did not work. Reload the page, and try again. If it happens again, tell the person who runs the site.';
+const Unexpected = 'That did not work. Reload the page, and try again. If it happens again, tell the person who runs the site.';
 const NoRoom = 'This device could not save the change. Free some space on it, and try again.';
 const Damaged = 'The data that has arrived is damaged. Try again later.';
 const Reload = 'This page has lost its data. Reload it.';
@@ -89,11 +89,26 @@ const RulesMistake = /^(the rules\b|maps: |amend[:,] |'[\w.]+' is missing|[\w.]+
 
 const Id = /[\w+/]{43}=/g;
 
+/** A bug's own text, such as a `TypeError`'s, helps only the app's developer. */
+const isDeveloping = ['localhost', '127.0.0.1'].includes(location.hostname);
+
+/**
+ * The sentence that a member reads. A plain `Error` has one already. The text of any other failure goes to the console.
+ * @param {unknown} failure
+ */
+export function messageOf(failure) {
+  if (!(failure instanceof Error)) return withoutIds(String(failure));
+  if (failure.name === 'Error') return withoutIds(failure.message);
+  console.warn(failure);
+  if (failure.name === 'HhsError') return failureText(/** @type {import('../hhs.js').HhsError} */ (failure));
+  return isDeveloping ? withoutIds(failure.message) : Unexpected;
+}
+
 /**
  * The sentence for an error of the library.
  * @param {import('../hhs.js').HhsError} failure
  */
-export function failureText({ code, message }) {
+function failureText({ code, message }) {
   if (code === 'RuleFails') return reasonText(message);
   const isAboutRules = RulesMistake.test(message) && ['Malformed', 'OverLimit', 'InvalidOperation'].includes(code);
   return isAboutRules ? withoutIds(message) : find(Failures, message) ?? Codes[code] ?? Unexpected;

@@ -1,6 +1,6 @@
 // One notice for all that was saved, and that the group has lost by going back to an earlier state.
 import { button, notice } from './controls.js';
-import { h } from './dom.js';
+import { guarded, h } from './dom.js';
 import { nameOf, textsOf, wordsOf } from './summary.js';
 
 /** @import { Account } from '../hhs.js' */
@@ -21,7 +21,7 @@ export async function undoneNotice(group, entries) {
   }
   return notice('The group has lost some changes',
     h('p', {}, 'They were saved, but then the group went back to an earlier state. Put back the ones that you still want.'),
-    await Promise.all(entries.map(entry => row(group, entry))),
+    entries.map(entry => guarded(() => row(group, entry))),
     entries.length > 1 && button('Dismiss all', dismissAll));
 }
 
