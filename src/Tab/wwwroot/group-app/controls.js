@@ -15,6 +15,9 @@ const FittedTypes = ['date', 'datetime-local', 'file', 'month', 'time', 'week'];
 const RowLength = 32;
 const RowsMax = 14;
 
+/** The tag of a button whose work cannot be undone. */
+export const Danger = 'button.quiet.danger';
+
 let copied = '';
 
 /**
@@ -29,6 +32,14 @@ export function button(label, work, tag = 'button.quiet') {
   }
   return h(tag, { type: 'button', 'data-key': label, onclick }, label);
 }
+
+/**
+ * A button for work that cannot be undone. It asks first.
+ * @param {string} label
+ * @param {() => unknown} work
+ * @param {string} [question]
+ */
+export const dangerButton = (label, work, question = `${label}? This cannot be undone.`) => button(label, () => confirm(question) && work(), Danger);
 
 /**
  * A form that is emptied once its work has succeeded. It never overwrites another member's edit: see drafts.js and edits.js.
@@ -46,7 +57,7 @@ export function form(label, work, ...fields) {
       if (await sendDraft(element, () => valuesOf(element), work)) fold(element.closest('details'));
     });
   }
-  const oninput = (/** @type {Event} */ event) => saveDraft(/** @type {HTMLFormElement} */ (event.currentTarget));
+  const oninput = (/** @type {Event} */ event) => saveDraft(/** @type {HTMLInputElement} */ (event.target));
   const submit = h('button', { onclick: isFirstClick }, label);   // a handler that returns false cancels the click
   const conflicts = h('div.conflicts', { 'data-kept': '', 'data-unstored': '' });
   return h('form', { onsubmit, oninput, 'data-key': label }, ...fields, conflicts, submit);

@@ -77,6 +77,17 @@ export function patch(shown, wanted) {
 }
 
 /**
+ * The items of lists that contain an element. A list's id begins with its map.
+ * @param {Element | null} element
+ * @returns {[map: string, key: string][]}
+ */
+export function listItemsAround(element) {
+  const item = element?.closest('[data-list]');
+  if (!(item instanceof HTMLElement)) return [];
+  return [[JSON.parse(String(item.dataset.list))[0], String(item.dataset.key)], ...listItemsAround(item.parentElement)];
+}
+
+/**
  * A write can be faster than a double click. The second click would repeat it, or hit the button that has moved there.
  * @param {MouseEvent} event
  */

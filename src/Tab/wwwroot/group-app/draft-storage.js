@@ -1,4 +1,5 @@
-// Stores drafts. An unsent draft ends with the browser's tab. A sent one stays until its write is final, so that a lost edit can return to its form.
+// Stores drafts. An unsent draft outlasts its tab. A sent one stays until its write is final, so that a lost edit can return to its form.
+import { deleteAllFiles, deleteFiles } from './draft-files.js';
 
 /** @import { Draft } from './drafts.js' */
 /** @import { Group } from './group.js' */
@@ -6,6 +7,14 @@
 
 const Unsent = 'draft ';
 const Sent = 'sent draft ';
+
+// An earlier release has kept unsent drafts only for their tab.
+attempt(() => {
+  for (const key of storedKeys(sessionStorage)) {
+    if (key.startsWith(`${Unsent}[`)) localStorage.setItem(key, sessionStorage[key]);
+    sessionStorage.removeItem(key);
+  }
+});
 
 /**
  * The form's place in the page. It is empty outside the app's own screens, so a phrase or a link is never stored.
@@ -24,7 +33,7 @@ export function draftIdOf(form) {
  * @returns {Draft | null}
  */
 export function loadDraft(id) {
-  const draft = attempt(() => JSON.parse(sessionStorage.getItem(id) ?? 'null'));
+  const draft = attempt(() => JSON.parse(localStorage.getItem(id) ?? 'null'));
   return draft?.edits instanceof Object ? draft : null;   // an earlier release has stored another form
 }
 
@@ -33,8 +42,22 @@ export function loadDraft(id) {
  * @param {Draft | null} draft
  */
 export function storeDraft(id, draft) {
-  if (id) attempt(() => draft ? sessionStorage.setItem(id, JSON.stringify(draft)) : sessionStorage.removeItem(id));
+  if (!id) return;
+  if (hasFiles(loadDraft(id)) && !hasFiles(draft)) deleteFiles(id);
+  attempt(() => hasEntries(draft) ? localStorage.setItem(id, JSON.stringify(draft)) : localStorage.removeItem(id));
 }
+
+/** @param {Draft | null} draft */
+export const hasEntries = draft => Object.keys(draft?.edits ?? {}).length > 0 || hasFiles(draft);
+
+/** @param {Draft | null} draft */
+const hasFiles = draft => Object.keys(draft?.files ?? {}).length > 0;
+
+/**
+ * The ids of a group's unsent drafts.
+ * @param {string} groupId
+ */
+export const draftIdsOf = groupId => draftKeys().filter(key => key.startsWith(`${Unsent}["${groupId}"`));
 
 /**
  * @param {string} groupId
@@ -50,7 +73,24 @@ export const loadSentDraft = (groupId, entry) => attempt(() => JSON.parse(localS
 export function storeSentDraft(entry, sent) {
   if (!sent.id) return;
   const [groupId] = JSON.parse(sent.id.slice(Unsent.length));
-  attempt(() => localStorage.setItem(`${Sent}${groupId} ${entry}`, JSON.stringify(sent)));
+  const prefix = `${Sent}${groupId} `;
+  const earlier = draftKeys().filter(key => key.startsWith(prefix)).map(key => loadSentDraft(groupId, key.slice(prefix.length)));
+  const draft = continued(sent.draft, earlier.flatMap(one => one?.id === sent.id ? [one.draft] : []));
+  attempt(() => localStorage.setItem(prefix + entry, JSON.stringify({ ...sent, draft })));
+}
+
+/**
+ * An edit of a value that is not final yet is lost together with that value. So it takes over the earlier edit's base, and then has both changes.
+ * @param {Draft} draft
+ * @param {Draft[]} earlier
+ */
+function continued(draft, earlier) {
+  const textOf = (/** @type {string[] | undefined} */ value) => JSON.stringify(value?.map(part => part.trim()));
+  const edits = Object.entries(draft.edits).map(([name, edit]) => {
+    const before = earlier.find(one => textOf(one.edits[name]?.value) === textOf(edit.base));
+    return [name, { ...edit, base: before?.edits[name].base ?? edit.base }];
+  });
+  return { ...draft, edits: Object.fromEntries(edits) };
 }
 
 /**
@@ -59,7 +99,7 @@ export function storeSentDraft(entry, sent) {
  */
 export async function dropSettledDrafts({ space }) {
   const prefix = `${Sent}${space.id} `;
-  const keys = attempt(() => Object.keys(localStorage).filter(key => key.startsWith(prefix))) ?? [];
+  const keys = draftKeys().filter(key => key.startsWith(prefix));
   if (keys.length === 0) return;
   const { access, unsent, unsealed } = await space.status();   // asked after the keys, so that it counts all their writes
   if (access !== 'ended' && unsent + unsealed > 0) return;
@@ -68,15 +108,16 @@ export async function dropSettledDrafts({ space }) {
 }
 
 export function deleteDrafts() {
-  attempt(() => {
-    for (const storage of [sessionStorage, localStorage]) {
-      for (const key of draftKeys(storage)) storage.removeItem(key);
-    }
-  });
+  for (const key of draftKeys()) localStorage.removeItem(key);
+  attempt(deleteAllFiles);
 }
 
+export const draftKeys = () => attempt(() => storedKeys(localStorage)) ?? [];
+
 /** @param {Storage} storage */
-export const draftKeys = storage => Object.keys(storage).filter(key => key.startsWith(Unsent) || key.startsWith(Sent));
+function storedKeys(storage) {
+  return Object.keys(storage).filter(key => key.startsWith(Unsent) || key.startsWith(Sent));
+}
 
 /**
  * The storage throws if it is blocked or full. Forms still work then.

@@ -1,11 +1,13 @@
 // A form's draft: the fields that the user has changed, each with the value from which she began.
 // After each drawing, the other fields follow the item. If the item's value of a changed field has changed too, the two edits are merged.
-// If they conflict, the form saves nothing until she has chosen. A draft outlasts a change of the screen and a reload.
+// If they conflict, the form saves nothing until she has chosen. A draft outlasts its screen and its tab, and all tabs show the same.
 import { showConflicts } from './conflicts.js';
-import { patch } from './dom.js';
-import { draftIdOf, loadDraft, storeDraft, storeSentDraft } from './draft-storage.js';
+import { listItemsAround, patch } from './dom.js';
+import { fileFieldsOf, loadFiles, signatureOf, storeFiles } from './draft-files.js';
+import { draftIdOf, hasEntries, loadDraft, storeDraft, storeSentDraft } from './draft-storage.js';
 import { endDrawing, JustChanged, runForm } from './edits.js';
-import { fieldsOf, isSame, merge, read, write } from './fields.js';
+import { showError } from './errors.js';
+import { fieldsOf, isSame, isTyped, merge, read, typedSince, write } from './fields.js';
 import { catchUp, forgetOrigin, itemValues, noteOrigin } from './item-values.js';
 
 export { deleteDrafts, draftIdOf } from './draft-storage.js';
@@ -18,6 +20,9 @@ export { deleteDrafts, draftIdOf } from './draft-storage.js';
 /**
  * @typedef {object} Draft
  * @property {Record<string, Edit>} edits By the names of the fields.
+ * @property {Record<string, string>} [files] The signatures of the chosen files, by the names of their fields.
+ * @property {string} [text] All that was typed, to be shown if the form is gone.
+ * @property {[map: string, key: string][]} [items] The items of lists around the form, which those lists keep in the page.
  * @property {number} inputs Counts the user's inputs.
  * @property {boolean} [isEditor] Whether the form is known to edit an item. In another form, a new initial value, such as the time, is no conflict.
  * @property {string} [lostEntry] The transaction of the review that this draft replaces.
@@ -29,15 +34,26 @@ const drafts = new WeakMap();
 let reopenedId = '';
 /** @type {Set<string>} The transactions of the review whose drafts have been sent again. */
 export const replacedEntries = new Set();
+/** @type {Set<string>} The ids of the drafts whose forms are at work. */
+export const sendingIds = new Set();
+
+const otherTabs = new BroadcastChannel('hhs-drafts');
+otherTabs.onmessage = ({ data: { id, draft } }) => {
+  for (const form of formsWith(id)) show(form, draft);
+};
 
 /**
  * Call it after each input.
- * @param {HTMLFormElement} form
+ * @param {HTMLInputElement} control
  */
-export function saveDraft(form) {
-  const draft = noteEdits(form);
+export async function saveDraft({ form, type }) {
+  if (!form) return;
+  const id = draftIdOf(form), draft = noteEdits(form);
   draft.inputs++;
-  storeDraft(draftIdOf(form), draft);
+  if (type === 'file') draft.files = Object.fromEntries(fileFieldsOf(form).filter(({ value }) => value).map(({ name, files }) => [name, signatureOf(files)]));
+  store(form, draft);
+  if (id && type === 'file' && Object.keys(draft.files ?? {}).length > 0) await storeFiles(id, form);
+  if (id) otherTabs.postMessage({ id, draft: drafts.get(form) });
 }
 
 /**
@@ -46,7 +62,7 @@ export function saveDraft(form) {
  * @param {HTMLElement} wanted
  */
 export function patchPage(root, wanted) {
-  for (const form of document.forms) noteEdits(form);
+  for (const form of drawnForms()) noteEdits(form);
   patch(root, wanted);
   endDrawing();
   restoreDrafts();
@@ -54,17 +70,19 @@ export function patchPage(root, wanted) {
 
 /** Fills the forms that have just appeared, and brings all forms up to date with their items. */
 export function restoreDrafts() {
-  for (const form of document.forms) {
+  for (const form of drawnForms()) {
     const id = draftIdOf(form);
-    if (!drafts.has(form)) drafts.set(form, (formsWith(id).length === 1 && loadDraft(id)) || emptyDraft());
+    const stored = !drafts.has(form) && loadDraft(id);
+    if (!drafts.has(form)) drafts.set(form, emptyDraft());
     noteOrigin(form);
-    reconcile(form, document.activeElement);
+    if (stored && formsWith(id).length === 1) show(form, stored);
+    else reconcile(form, document.activeElement);
     if (id && id === reopenedId) reveal(form);
   }
 }
 
 /**
- * Empties a form once its work has succeeded. If the user has typed more meanwhile, the entries stay.
+ * Empties a form once its work has succeeded. If the user has entered more meanwhile, that stays.
  * @template T
  * @param {HTMLFormElement} form
  * @param {() => T} readValues
@@ -78,9 +96,11 @@ export async function sendDraft(form, readValues, work) {
   const values = readValues();
   const sent = { id, hash: location.hash, draft: structuredClone(draft) };
   for (const edit of Object.values(draft.edits)) edit.sent = edit.value.map(part => part.trim());
+  let isEdit = false;
 
   /** @param {string} itemId */
   function beforeEdit(itemId) {
+    isEdit = true;
     noteEdits(form);
     const wasBehind = catchUp(form, itemId);
     if (!hasConflicts && !wasBehind) return;
@@ -88,16 +108,24 @@ export async function sendDraft(form, readValues, work) {
     throw new Error(reconcile(form, null).length > 0 ? 'Choose what to keep, and save again.' : JustChanged);
   }
 
-  await runForm({ isInTurn: id !== '', beforeEdit, onWritten: entry => storeSentDraft(entry, sent) }, () => work(values));
+  sendingIds.add(id);
+  try {
+    await runForm({ isInTurn: id !== '', beforeEdit, onWritten: entry => storeSentDraft(entry, sent) }, () => work(values));
+  } finally {
+    sendingIds.delete(id);
+  }
   forgetOrigin(form);
   if (draft.lostEntry) replacedEntries.add(draft.lostEntry);
   const shown = form.isConnected ? form : formsWith(id)[0];   // the user may have left the screen, and come back
   const latest = shown ? drafts.get(shown) : loadDraft(id);
-  if (latest && latest.inputs !== sent.draft.inputs) return false;
-  storeDraft(id, null);
-  if (shown) drafts.set(shown, emptyDraft());
-  shown?.reset();
-  return true;
+  const hasMore = latest && latest.inputs !== sent.draft.inputs;
+  const rest = hasMore ? unsentPart(latest, sent.draft, isEdit) : emptyDraft();
+  storeDraft(id, rest);
+  if (id) otherTabs.postMessage({ id, draft: rest });
+  if (!hasMore) shown?.reset();
+  if (shown && hasMore) show(shown, rest);
+  else if (shown) drafts.set(shown, rest);
+  return !hasMore;
 }
 
 /**
@@ -106,16 +134,12 @@ export async function sendDraft(form, readValues, work) {
  * @param {SentDraft} sent
  */
 export function reopenDraft(entry, { id, hash, draft }) {
-  const hasEntries = Object.keys(loadDraft(id)?.edits ?? {}).length > 0;
-  if (hasEntries && !confirm('The form has entries that you have not saved. Replace them?')) return;
+  if (hasEntries(loadDraft(id)) && !confirm('The form has entries that you have not saved. Replace them?')) return;
   const edits = Object.fromEntries(Object.entries(draft.edits).map(([name, { base, value }]) => [name, { base, value }]));
-  const reopened = { edits, inputs: 0, isEditor: true, lostEntry: entry };
+  const reopened = { edits, text: draft.text, items: draft.items, inputs: 0, isEditor: true, lostEntry: entry };
   storeDraft(id, reopened);
   const forms = formsWith(id);
-  if (forms.length === 1) {
-    drafts.set(forms[0], reopened);
-    reconcile(forms[0], null);
-  }
+  if (forms.length === 1) show(forms[0], reopened);
   reopenedId = id;
   if (location.hash !== hash) location.hash = hash;
 }
@@ -125,6 +149,71 @@ const emptyDraft = () => ({ edits: {}, inputs: 0 });
 
 /** @param {string} id */
 const formsWith = id => id ? [...document.forms].filter(form => draftIdOf(form) === id) : [];
+
+/** The forms of a list's items far from the screen have not changed. */
+const drawnForms = () => [...document.forms].filter(form => !form.closest('[data-stale]'));
+
+/**
+ * What the user has entered while her form was at work. An edit keeps its whole text, because that is now the item's.
+ * @param {Draft} latest
+ * @param {Draft} sent
+ * @param {boolean} isEdit
+ * @returns {Draft}
+ */
+function unsentPart(latest, sent, isEdit) {
+  const files = Object.fromEntries(Object.entries(latest.files ?? {}).filter(([name, signature]) => signature !== sent.files?.[name]));
+  if (isEdit) return { ...latest, files };
+  const edits = Object.entries(latest.edits).map(([name, { base, value }]) => {
+    const sentValue = sent.edits[name]?.value;
+    const isNewText = sentValue?.length === 1 && base.length === 1 && base[0] === '';
+    return [name, isNewText ? { base, value: [typedSince(sentValue[0], value[0])] } : latest.edits[name]];
+  });
+  return { ...latest, edits: Object.fromEntries(edits), files };
+}
+
+/**
+ * Replaces a form's entries.
+ * @param {HTMLFormElement} form
+ * @param {Draft} draft
+ */
+function show(form, draft) {
+  drafts.set(form, draft);
+  reconcile(form, null);
+  for (const field of fileFieldsOf(form)) showFiles(form, field);
+}
+
+/**
+ * @param {HTMLFormElement} form
+ * @param {HTMLInputElement} field
+ */
+async function showFiles(form, field) {
+  const wanted = () => drafts.get(form)?.files?.[field.name] ?? '';
+  const signature = wanted();
+  if (signatureOf(field.files) === signature) return;
+  const files = signature ? (await loadFiles(draftIdOf(form)))?.[field.name] ?? [] : [];
+  if (wanted() !== signature) return;
+  const choice = new DataTransfer();
+  for (const file of files) choice.items.add(file);
+  field.files = choice.files;
+  if (signatureOf(files) === signature) return;
+  showError('This browser has not kept the file that you chose. Choose it again.');
+  saveDraft(field);
+}
+
+/**
+ * @param {HTMLFormElement} form
+ * @param {Draft} draft
+ */
+function store(form, draft) {
+  const typed = [...fieldsOf(form)].filter(([name, field]) => Object.hasOwn(draft.edits, name) && isTyped(field));
+  draft.text = typed.flatMap(([name]) => draft.edits[name].value).join('\n').trim();
+  draft.items = listItemsAround(form);
+  storeDraft(draftIdOf(form), draft);
+  markFold(form, draft);
+}
+
+/** @type {(form: HTMLFormElement, draft: Draft) => void} A closed fold would hide the draft. */
+const markFold = (form, draft) => form.closest('details')?.toggleAttribute('data-has-draft', hasEntries(draft));
 
 /**
  * Reads the fields into the draft. A script can change a field without an event, so this also runs before each patch.
@@ -140,7 +229,7 @@ function noteEdits(form) {
     if (Object.hasOwn(draft.edits, name)) draft.edits[name].value = value;
     else if (!isSame(field, value, drawn[name])) draft.edits[name] = { base: drawn[name], value };
   }
-  if (JSON.stringify(draft) !== before) storeDraft(draftIdOf(form), draft);
+  if (JSON.stringify(draft) !== before) store(form, draft);
   return draft;
 }
 
@@ -169,7 +258,8 @@ function reconcile(form, typedIn) {
     else if (field[0] !== typedIn) Object.assign(edit, { base: theirs, value });
     write(field, edit.value);
   }
-  if (JSON.stringify(draft) !== before) storeDraft(draftIdOf(form), draft);
+  if (JSON.stringify(draft) !== before) store(form, draft);
+  markFold(form, draft);
   showConflicts(form, draft.isEditor ? conflicts : []);
   return conflicts;
 }
@@ -192,7 +282,7 @@ function resolve(form, name, theirs, choice) {
   if (!field || !draft.edits[name]) return;
   draft.edits[name] = { base: theirs, value: merge(field, draft.edits[name], theirs, choice) ?? theirs };
   reconcile(form, null);
-  storeDraft(draftIdOf(form), draft);
+  store(form, draft);
 }
 
 /** @param {HTMLFormElement} form */

@@ -86,6 +86,22 @@ export function merge(field, { base, value }, theirs, choice) {
   return choice === 'theirs' ? theirs : value;
 }
 
+/**
+ * The part of a text that was typed after it was sent. A text that was changed in another way stays whole.
+ * @param {string} sent
+ * @param {string} text
+ */
+export function typedSince(sent, text) {
+  if (text.startsWith(sent)) return text.slice(sent.length);
+  let start = 0;
+  while (start < sent.length && sent[start] === text[start]) start++;
+  const isInsertion = text.length > sent.length && text.endsWith(sent.slice(start));
+  return isInsertion ? text.slice(start, start + text.length - sent.length) : text;
+}
+
+/** @param {Field} field */
+export const isTyped = ([control]) => !isBox(control) && !(control instanceof HTMLSelectElement);
+
 /** @param {Field} field */
 export const hasLines = field => field.length === 1 && field[0] instanceof HTMLTextAreaElement;
 

@@ -11,6 +11,7 @@ import { phraseNotice } from './phrase.js';
 import { review } from './review.js';
 import { rulesNotice } from './rules.js';
 import { settings } from './settings.js';
+import { strayDraftNotices } from './stray-drafts.js';
 import { deviceTroubles } from './troubles.js';
 import { upgradeNotice } from './upgrade.js';
 
@@ -18,7 +19,9 @@ import { upgradeNotice } from './upgrade.js';
 /** @import { Group } from './group.js' */
 /** @import { App } from './start.js' */
 
-const notices = [moveNotice, refusalNotice, groupTroubles, erasureNotice, closedLinkNotice, upgradeNotice, rulesNotice, nameNotice, phraseNotice, review];
+const notices = [
+  strayDraftNotices, moveNotice, refusalNotice, groupTroubles, erasureNotice, closedLinkNotice, upgradeNotice, rulesNotice, nameNotice, phraseNotice, review,
+];
 
 /**
  * @param {Group} group

@@ -15,10 +15,7 @@ export class WaitingForms {
    * @param {AbortSignal} signal Ends with the stored screen.
    */
   constructor(root, signal) {
-    root.addEventListener('input', ({ target }) => {
-      const { form } = /** @type {HTMLInputElement} */ (target);
-      if (form) saveDraft(form);
-    }, { signal });
+    root.addEventListener('input', ({ target }) => saveDraft(/** @type {HTMLInputElement} */ (target)), { signal });
     root.addEventListener('submit', event => this.#wait(event), { signal });
     addEventListener('beforeunload', event => this.hasAny && event.preventDefault(), { signal });
   }
