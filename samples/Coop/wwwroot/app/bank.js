@@ -33,7 +33,7 @@ export async function bank(group) {
       group.chooseMember('to', 'To', { members: payees }),
       field('input', 'minutes', 'Minutes', { type: 'number', min: 1 }),
       field('input', 'note', 'For which help?'))),
-    group.latest('Payments', {}, (paid, key) => h('article', {},
+    group.latest('Payments', { search: ['note'] }, (paid, key) => h('article', {},
       group.byline('Payments', key, paid),
       h('p', {}, `${paid.minutes} min to ${group.nameOf(paid.to)}: ${paid.note}`),
       h('div.actions', {}, group.action('Remove the receipt', [['Payments', 'delete', key]])))));

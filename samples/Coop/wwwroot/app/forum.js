@@ -12,15 +12,15 @@ export function forum(group) {
   }
 
   /**
-   * @param {Post} post
+   * @param {Post | null} post
    * @param {string} key
    */
   function thread(post, key) {
     return h('article', {},
-      message(post, key),
+      post ? message(post, key) : h('p.hint', {}, 'This post was removed.'),
       h('div.replies', {},
         group.list('Posts', { where: { replyTo: key }, orderBy: 'at', take: 30 }, message),
-        group.canWrite && form('Reply', values => write({ ...values, replyTo: key }), field('input', 'text', 'Your reply'))));
+        post && group.canWrite && form('Reply', values => write({ ...values, replyTo: key }), field('input', 'text', 'Your reply'))));
   }
 
   /**
@@ -42,5 +42,5 @@ export function forum(group) {
 
   return h('section', {},
     group.canWrite && h('article', {}, form('Post', write, field('textarea', 'text', 'Write to your neighbours'), photoField())),
-    group.latest('Posts', { where: { replyTo: null } }, thread, 'No posts yet.'));
+    group.latest('Posts', { replies: 'replyTo', search: ['text'] }, thread, 'No posts yet.'));
 }

@@ -10,6 +10,7 @@ start({
   name: 'coop',
   about: 'A forum, polls, a tool library and a time bank. Only members can read them, and every member’s device enforces the rules.',
   screens: { Forum: forum, Polls: polls, Tools: tools, Time: bank },
+  news: { Forum: 'Posts', Polls: 'Polls', Tools: 'Tools', Time: 'Payments' },
   memberActions: moderatorActions,
   describe,
   deleteItem,

@@ -14,7 +14,7 @@ export async function polls(group) {
   return h('section', {},
     group.canWrite && h('article', {}, folded('New poll',
       form('Ask', ask, field('input', 'question', 'Your question'), field('textarea', 'answers', 'One answer in each line', { rows: 3 })))),
-    group.latest('Polls', {}, (poll, key) => card(group, key, poll), 'No polls yet.'));
+    group.latest('Polls', { search: ['question'] }, (poll, key) => card(group, key, poll), 'No polls yet.'));
 }
 
 /**

@@ -4,10 +4,11 @@ import { field, form, h } from '../group-app.js';
 
 /** @param {Group} group */
 export async function tools(group) {
-  const lend = form('Lend', ({ name }) => group.map('Tools').add({ by: group.me, name }), field('input', 'name', 'A tool of yours'));
+  const add = (/** @type {string} */ name) => group.map('Tools').add(group.declared('Tools', { by: group.me, at: Date.now(), name }));
+  const lend = form('Lend', ({ name }) => add(name), field('input', 'name', 'A tool of yours'));
   return h('section', {},
     group.canWrite && h('article', {}, lend),
-    group.list('Tools', { orderBy: 'name', take: 50 }, (tool, key) => card(group, key, tool), 'No tools yet.'));
+    group.list('Tools', { orderBy: 'name', take: 50, search: ['name'] }, (tool, key) => card(group, key, tool), 'No tools yet.'));
 }
 
 /**

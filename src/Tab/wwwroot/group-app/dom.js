@@ -60,7 +60,7 @@ export function text(written) {
 
 /**
  * Makes the children of `shown` equal to those of `wanted`. Elements are reused, so a form keeps its text when others write.
- * The children of an element with `data-kept` stay as they are.
+ * The children of an element with `data-kept` stay as they are. A wanted element with `data-unchanged` only marks the shown one as `data-stale`.
  * If the focused control is removed, the nearest remaining ancestor gets the focus, so the keyboard keeps its place.
  * @param {HTMLElement} shown
  * @param {HTMLElement} wanted
@@ -166,7 +166,9 @@ function patchChildren(shown, wanted) {
  * @param {ChildNode} node
  */
 function update(old, node) {
-  if (old instanceof HTMLElement && node instanceof HTMLElement) {
+  if (old instanceof HTMLElement && node instanceof HTMLElement && node.hasAttribute('data-unchanged')) {
+    old.toggleAttribute('data-stale', true);
+  } else if (old instanceof HTMLElement && node instanceof HTMLElement) {
     for (const name of old.getAttributeNames()) {
       if (!node.hasAttribute(name) && !StateAttributes.includes(name)) old.removeAttribute(name);
     }

@@ -20,6 +20,7 @@ import { isEqual } from './operations.js';
 
 export const JustChanged = 'Somebody else has just changed this. Check your entries, and save again.';
 const ConditionFieldsMax = 64;
+const WrittenMax = 3;
 
 /** @type {Items} */
 let reading = new Map();
@@ -30,6 +31,8 @@ let running = [];
 /** @type {Work | undefined} The form that has not written yet. */
 let inTurn;
 let turns = Promise.resolve();
+/** @type {[map: string, key: string][]} */
+let written = [];
 
 export function beginDrawing() { reading = new Map(); }
 
@@ -37,6 +40,9 @@ export function beginDrawing() { reading = new Map(); }
 export function endDrawing() { shown = new Map(reading); }
 
 export const shownItems = () => shown;
+
+/** The items that the user has added last. A list shows them also beyond its page. */
+export const writtenItems = () => written;
 
 /** @param {string} reason */
 export const isFailedCondition = reason => /condition does not hold/.test(reason);
@@ -79,11 +85,13 @@ export function watchedMap(group, name) {
 
   /** @type {Partial<GroupMap<any>>} */
   const watched = {
+    add: async item => noteWritten(name, await map.add(item)),
     all: async options => noted(await map.all(options)),
     find: async query => noted(await map.find(query)),
     get: async key => note(name, key, await map.get(key)),
     async put(key, item, options) {
       await (currentWork()?.sender ? transact(group, [[name, 'put', key, item]]) : map.put(key, item, options));
+      noteWritten(name, key);
     },
     async update(key, item, options) {
       return currentWork()?.sender ? Boolean(await transact(group, [[name, 'update', key, item]])) : map.update(key, item, options);
@@ -103,6 +111,7 @@ export function watchedMap(group, name) {
  */
 export async function transact({ space }, operations) {
   const work = currentWork();
+  for (const [map, action, key] of operations) if (action === 'put') noteWritten(map, key);
   if (!work?.sender) return space.transact({ do: operations });
   const copies = /** @type {Operation[]} */ (structuredClone(operations));   // the caller may change its objects during the reads
   const items = new Map(work.items);
@@ -162,6 +171,12 @@ function note(map, key, item) {
   return item;
 }
 
+/** @type {(map: string, key: string) => string} Returns the key. */
+function noteWritten(map, key) {
+  written = [...written.filter(other => other[1] !== key || other[0] !== map).slice(1 - WrittenMax), [map, key]];
+  return key;
+}
+
 /**
  * @param {Operation[]} operations
  * @param {Items} items The items as the form knows them. They become those after the operations.
@@ -201,12 +216,12 @@ function withConditions(operations, items) {
 
 /**
  * @param {Item} before
- * @param {Item} written
+ * @param {Item} given
  * @param {'put' | 'update'} action A `put` also removes the properties that it lacks.
  */
-function differences(before, written, action) {
-  const names = action === 'put' ? Object.keys({ ...before, ...written }) : Object.keys(written).filter(name => written[name] !== undefined);
-  const isLeftEmpty = (/** @type {string} */ name) => written[name] === '' && before[name] === undefined;
-  const changed = names.filter(name => !isEqual(before[name], written[name]) && !isLeftEmpty(name));
-  return Object.fromEntries(changed.map(name => [name, written[name] ?? null]));
+function differences(before, given, action) {
+  const names = action === 'put' ? Object.keys({ ...before, ...given }) : Object.keys(given).filter(name => given[name] !== undefined);
+  const isLeftEmpty = (/** @type {string} */ name) => given[name] === '' && before[name] === undefined;
+  const changed = names.filter(name => !isEqual(before[name], given[name]) && !isLeftEmpty(name));
+  return Object.fromEntries(changed.map(name => [name, given[name] ?? null]));
 }

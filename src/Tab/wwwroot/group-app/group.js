@@ -6,8 +6,9 @@ import { displayNames, Nameless } from './names.js';
 import { changesAnything, isEqual } from './operations.js';
 import { isOldFormat, whenFollowed } from './upgrade.js';
 
-/** @import { Access, Group as LibraryGroup, GroupStatus, Query, GroupMap, SpaceTransaction } from '../hhs.js' */
+/** @import { Access, Group as LibraryGroup, GroupStatus, GroupMap, SpaceTransaction } from '../hhs.js' */
 /** @import { Child } from './dom.js' */
+/** @import { ListQuery } from './list-items.js' */
 /** @import { StoredGroups } from './stored-groups.js' */
 /** @typedef {Awaited<ReturnType<LibraryGroup['members']>>[number]} Member */
 /** @typedef {[map: string, action: 'put' | 'update' | 'increment' | 'delete', key: string, ...value: object[]]} Operation */
@@ -146,7 +147,7 @@ export class Group {
   /**
    * Draws the first items of a query, and a button for more. An item that cannot be drawn does not hide the others.
    * @param {string} map
-   * @param {Query<any>} query Its `take` is the size of a page.
+   * @param {ListQuery} query Its `take` is the size of a page.
    * @param {(item: any, key: string) => Promise<HTMLElement>} draw
    * @param {string} [emptyText]
    */
@@ -155,7 +156,7 @@ export class Group {
   /**
    * A `list` with the newest items first. Each item needs the field `at`, with the time of its writing.
    * @param {string} map
-   * @param {Query<any>} query
+   * @param {ListQuery} query
    * @param {(item: any, key: string) => Promise<HTMLElement>} draw
    * @param {string} [emptyText]
    */

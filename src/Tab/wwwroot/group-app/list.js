@@ -1,73 +1,133 @@
-// A map's items in pages. Other members wrote them, so one item's failure must not hide the rest.
+// A map's items in pages, with a search and marks for new ones. Other members wrote them, so one item's failure must not hide the rest.
 import { button, folded } from './controls.js';
 import { h } from './dom.js';
+import { redraw } from './drawing.js';
+import { farElements, unchanged } from './far-items.js';
+import { chooseItems, keysInUse } from './list-items.js';
+import { ClockToleranceMs, newItems } from './news.js';
 import { withoutIds } from './sentences.js';
 
-/** @import { Query } from '../hhs.js' */
 /** @import { Group } from './group.js' */
+/** @import { ListQuery } from './list-items.js' */
+/** @import { Entry } from './news.js' */
+/** @typedef {(item: any, key: string) => Promise<HTMLElement>} Draw */
 
 const PageSize = 10;
-const ClockToleranceMs = 10 * 60_000;
 
-/** @type {Map<string, number>} The number of items to show, for each list that the user has extended. */
+/** @type {Map<string, number>} The number of items to show, for each list of this screen that the user has extended. */
 const lengths = new Map();
+
+addEventListener('hashchange', () => lengths.clear());
 
 /**
  * @param {Group} group
  * @param {string} map
- * @param {Query<any>} query
- * @param {(item: any, key: string) => Promise<HTMLElement>} draw
+ * @param {ListQuery} query
+ * @param {Draw} draw
  * @param {string} [emptyText]
  * @param {string} [id] Identifies the list from one drawing to the next.
  */
 export async function list(group, map, query, draw, emptyText, id = JSON.stringify([map, query])) {
   const pageSize = query.take ?? PageSize;
   const length = lengths.get(id) ?? pageSize;
-  const items = [...await group.map(map).find({ ...query, take: length + 1 })];
-  if (items.length === 0) return emptyText ? [await h('p.empty', {}, emptyText)] : [];
+  const words = query.search ? searchedText(id) : '';
+  const { above, page, below, hasMore } = await chooseItems(group, map, query, length, words);
+  if (page.length === 0 && !words) return emptyText ? [await h('p.empty', {}, emptyText)] : [];
 
-  /** @param {[string, unknown]} entry */
-  async function drawItem([key, item]) {
-    try {
-      const element = await draw(item, key);
-      element.dataset.key = key;
-      return element;
-    } catch (failure) {
-      console.error(failure);
-      const removal = group.action('Remove', [[map, 'delete', key]]).catch(() => null);   // the key itself may be the fault
-      return h('article', { 'data-key': key },
-        h('small', {}, 'This item cannot be shown.'),
-        folded('Its contents', h('pre', {}, withoutIds(JSON.stringify(item))), removal));
-    }
+  const far = length > pageSize ? farElements(id) : new Map();
+  if (far.size > 0) for (const key of keysInUse(group, map)) far.delete(key);
+
+  /** @param {Entry} entry */
+  async function drawEntry([key, item]) {
+    if (far.has(key)) return unchanged(far.get(key));
+    const element = await drawItem(group, map, key, item, draw);
+    Object.assign(element.dataset, { key, list: id });
+    element.toggleAttribute('data-new', newItems(map).has(key));
+    return element;
   }
 
-  const elements = await Promise.all(items.slice(0, length).map(drawItem));
-  if (items.length > length) elements.push(await button('Show more', () => lengths.set(id, length + pageSize)));
-  return elements;
+  const elements = [
+    query.search && searchField(id),
+    page.length === 0 && h('p.empty', { role: 'status' }, 'Nothing was found.'),
+    ...[...above, ...byName(page, query)].map(drawEntry),
+    hasMore && button('Show more', () => lengths.set(id, length + pageSize)),
+    ...below.map(drawEntry),
+  ];
+  return (await Promise.all(elements)).filter(element => element instanceof HTMLElement);
 }
 
 /**
  * Rules cannot check a time. So items that are dated in the future are folded, or they would stay on top.
  * @param {Group} group
  * @param {string} map
- * @param {Query<any>} query
- * @param {(item: any, key: string) => Promise<HTMLElement>} draw
+ * @param {ListQuery} query
+ * @param {Draw} draw
  * @param {string} [emptyText]
  */
 export async function latest(group, map, query, draw, emptyText) {
   const limit = Date.now() + ClockToleranceMs;
+  const { where, replies, take } = query;
 
   /**
    * @param {'$gt' | '$lte'} comparison
+   * @param {ListQuery} own
    * @param {string} [text]
    */
-  function part(comparison, text) {
-    const where = { ...query.where, at: { [comparison]: limit } };
-    return list(group, map, { ...query, where, orderBy: { at: 'desc' } }, draw, text, JSON.stringify([map, query, comparison]));
+  function part(comparison, own, text) {
+    const timed = { ...own, where: { ...own.where, at: { [comparison]: limit } }, orderBy: { at: /** @type {const} */ ('desc') } };
+    return list(group, map, timed, draw, text, JSON.stringify([map, query, comparison]));
   }
 
-  const [future, past] = await Promise.all([part('$gt'), part('$lte', emptyText)]);
+  const threads = { take, where: replies ? { ...where, [replies]: null } : where };
+  const [future, past] = await Promise.all([part('$gt', threads), part('$lte', query, emptyText)]);
   if (future.length === 0) return past;
   const hint = h('p.hint', {}, 'The author’s clock is wrong, or yours.');
   return [await folded('Dated in the future', h('section', {}, hint, future)), ...past];
+}
+
+/**
+ * @param {Group} group
+ * @param {string} map
+ * @param {string} key
+ * @param {unknown} item
+ * @param {Draw} draw
+ */
+async function drawItem(group, map, key, item, draw) {
+  try {
+    return await draw(item, key);
+  } catch (failure) {
+    console.error(failure);
+    const removal = group.action('Remove', [[map, 'delete', key]]).catch(() => null);   // the key itself may be the fault
+    return h('article', {},
+      h('small', {}, 'This item cannot be shown.'),
+      folded('Its contents', h('pre', {}, withoutIds(JSON.stringify(item))), removal));
+  }
+}
+
+/**
+ * The library sorts all capitals before the small letters.
+ * @param {Entry[]} page
+ * @param {ListQuery} query
+ */
+function byName(page, { orderBy }) {
+  if (orderBy !== 'name' && orderBy !== 'title') return page;
+  return [...page].sort(([, one], [, other]) => String(one[orderBy]).localeCompare(String(other[orderBy])));
+}
+
+/** @param {string} id */
+function searchField(id) {
+  const oninput = () => {
+    lengths.delete(id);
+    redraw();
+  };
+  return h('input.search', { type: 'search', placeholder: 'Search', 'aria-label': 'Search', 'data-key': id, oninput });
+}
+
+/**
+ * The field itself has the text, so the user can begin on the stored screen.
+ * @param {string} id
+ */
+function searchedText(id) {
+  const field = document.querySelector(`.search[data-key="${CSS.escape(id)}"]`);
+  return field instanceof HTMLInputElement ? field.value.trim() : '';
 }

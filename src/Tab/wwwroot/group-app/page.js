@@ -6,6 +6,7 @@ import { closedLinkNotice } from './invitations.js';
 import { members } from './members.js';
 import { moveNotice } from './moving.js';
 import { nameNotice } from './names.js';
+import { readNews } from './news.js';
 import { refusalNotice } from './operator.js';
 import { phraseNotice } from './phrase.js';
 import { review } from './review.js';
@@ -32,6 +33,7 @@ export async function page(group, app) {
   const tabs = Object.entries({ ...app.screens, Members: members, Settings: settings })
     .map(([title, screen]) => ({ title, screen, hash: `#${encodeURIComponent(title.toLowerCase())}` }));
   const shown = tabs.find(tab => tab.hash === location.hash) ?? tabs[0];
+  const counts = await readNews(group, app.news ?? {}, shown.title);
 
   /** @type {(part: (group: Group, app: App) => Child) => Child} An owner can still adopt rules or remove a member if another part fails. */
   const draw = part => guarded(() => part(group, app));
@@ -39,7 +41,7 @@ export async function page(group, app) {
   const isAppScreen = shown.screen !== members && shown.screen !== settings;
   return h('div', {},
     header(group, app),
-    h('nav', {}, tabs.map(tab => h('a', { href: tab.hash, 'aria-current': tab === shown && 'page' }, tab.title))),
+    h('nav', {}, tabs.map(tab => h('a', { href: tab.hash, 'aria-current': tab === shown && 'page', 'data-count': counts[tab.title] || null }, tab.title))),
     h('main', { 'data-key': shown.hash },
       guarded(() => deviceTroubles(group.hhs)),
       ...notices.map(draw),

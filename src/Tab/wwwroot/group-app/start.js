@@ -26,6 +26,7 @@ import { enter, expectedGroupId, isWelcomeAddress } from './welcome.js';
  * @property {string} title
  * @property {string} [about] A text for the first screen.
  * @property {Record<string, (group: Group) => Child>} screens The tabs, by their titles. Each is called again after each change.
+ * @property {Record<string, string>} [news] The map whose new items a screen counts and marks, by the screen's title.
  * @property {(group: Group, person: string) => Child} [memberActions] More contents for a member's card.
  * @property {(group: Group, first: Operation) => Promise<Description>} [describe] Describes a rolled-back transaction.
  * @property {(group: Group, map: string, key: string, item: any) => Operation[] | undefined | Promise<Operation[] | undefined>} [deleteItem]
@@ -52,6 +53,7 @@ async function run(app) {
   const stored = await showLastScreen(app, expectedGroupId(app.name));   // first, because the runtime's start would delay it
   addEventListener('hashchange', redraw);
   addEventListener('focus', redraw);   // another tab may have joined, or deleted the phrase
+  document.addEventListener('visibilitychange', () => document.hidden || redraw());
   setInterval(() => document.hidden || redraw(), RefreshMs);
 
   // The runtime has one thread, so the sync would delay the first live screen, and the write that waits for it.

@@ -8,22 +8,23 @@ start({
   name: 'group',   // the browser's store: with a new name, every device starts empty
   about: 'Only members can read it, and it works offline.',
   screens: { Forum: forum },
+  news: { Forum: 'Posts' },   // the tab counts this map's new items, and the lists mark them
 });
 
 /** @param {Group} group */
 function forum(group) {
   return h('section', {},
     group.canWrite && postForm(group, 'Post', null),
-    group.latest('Posts', { where: { replyTo: null } }, (post, key) => thread(group, post, key), 'No posts yet.'));
+    group.latest('Posts', { replies: 'replyTo', search: ['text'] }, (post, key) => thread(group, post, key), 'No posts yet.'));
 }
 
-/** @param {Group} group @param {Post} post @param {string} key */
+/** @param {Group} group @param {Post | null} post @param {string} key */
 function thread(group, post, key) {
   const replies = { where: { replyTo: key }, orderBy: 'at' };
   return h('article', {},
-    message(group, post, key),
+    post ? message(group, post, key) : h('p.hint', {}, 'This post was removed.'),
     h('div.replies', {}, group.list('Posts', replies, (reply, replyKey) => message(group, reply, replyKey))),
-    group.canWrite && folded('Reply', postForm(group, 'Send', key)));
+    post && group.canWrite && folded('Reply', postForm(group, 'Send', key)));
 }
 
 /** @param {Group} group @param {Post} post @param {string} key */
