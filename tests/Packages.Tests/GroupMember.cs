@@ -24,6 +24,7 @@ internal sealed class GroupMember(Visitor visitor) : IAsyncDisposable
           const control = [...document.querySelectorAll('a, button, summary')].find(one => one.textContent === '{{label}}' && one.checkVisibility());
           if (!control || control.closest('[aria-busy], [inert]')) return false;
           for (const [name, value] of Object.entries({{JsonSerializer.Serialize(values)}} ?? {})) control.form.elements[name].value = value;
+          window.confirm = () => true;
           control.click();
           return true;
         })()

@@ -137,7 +137,7 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         app.Disconnect();
         foreach (var member in (Neighbour[])[ann, bob, cy]) await member.SeesAsync("Offline");
 
-        await bob.ClickAsync("Return", within: "Saw");
+        await bob.ClickAsync("Mark as returned", within: "Saw");
         await bob.SeesAsync("available", within: "Saw");
         await bob.ClickAsync("Borrow", within: "Drill");
         await bob.SeesAsync("borrowed by Bob not saved yet");

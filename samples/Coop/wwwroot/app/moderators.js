@@ -7,5 +7,5 @@ import { h } from '../group-app.js';
  */
 export async function moderatorActions(group, person) {
   if (!await group.map('Moderators').get(person)) return group.action('Make moderator', [['Moderators', 'put', person, {}]]);
-  return [h('span.badge', {}, 'moderator'), group.action('Dismiss as moderator', [['Moderators', 'delete', person]])];
+  return [h('span.badge', {}, 'moderator'), group.action('Dismiss as moderator', [['Moderators', 'delete', person]], 'button.quiet')];
 }

@@ -48,7 +48,7 @@ async function card(group, key, poll) {
     poll.options.map(answer),
     refusal && h('p.hint', {}, refusal),
     h('div.actions', {},
-      poll.isOpen ? group.action('Close the poll', [['Polls', 'update', key, { isOpen: false }]]) : h('small', {}, 'This poll is closed.'),
+      poll.isOpen ? group.action('Close the poll', [['Polls', 'update', key, { isOpen: false }]], 'button.danger') : h('small', {}, 'This poll is closed.'),
       group.action('Remove', [['Polls', 'delete', key]])));
 }
 

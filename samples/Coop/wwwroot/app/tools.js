@@ -31,6 +31,7 @@ export function deleteItem(_group, map, key) {
 async function card(group, key, tool) {
   const loan = await group.map('Loans').get(key);
   const state = loan ? `borrowed by ${group.nameOf(loan.by)}` : 'available';
+  const [returnLabel, returnTag] = loan?.by === group.me ? ['Return', 'button'] : ['Mark as returned', 'button.danger'];
   const isListed = await group.map('Tools').isFinal(key);
   return h('article', {},
     h('div.row', {},
@@ -38,7 +39,7 @@ async function card(group, key, tool) {
       group.finality(isListed ? 'Loans' : 'Tools', key)),
     h('div.actions', {},
       loan
-        ? group.action('Return', [['Loans', 'delete', key]], 'button', [unchanged('Loans', key, loan)])
+        ? group.action(returnLabel, [['Loans', 'delete', key]], returnTag, [unchanged('Loans', key, loan)])
         : group.action('Borrow', [['Loans', 'put', key, group.declared('Loans', { by: group.me, at: Date.now() })]], 'button'),
       group.action('Withdraw', [['Tools', 'delete', key]])));
 }

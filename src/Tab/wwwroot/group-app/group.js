@@ -1,4 +1,4 @@
-import { button } from './controls.js';
+import { button, dangerButton } from './controls.js';
 import { h } from './dom.js';
 import { transact, watchedMap } from './edits.js';
 import { latest, list } from './list.js';
@@ -136,12 +136,14 @@ export class Group {
    * A button that makes one transaction, or nothing if the rules would refuse it or it would change nothing.
    * @param {string} label
    * @param {Operation[]} operations
-   * @param {string} [tag]
+   * @param {string} [tag] With the class `danger`, the button asks first. That is the default for a transaction that deletes.
    * @param {SpaceTransaction['require']} [require] Conditions without which the transaction is rolled back.
    */
   async action(label, operations, tag, require = []) {
     const isUseful = await this.allows(operations) && await changesAnything(this, operations);
-    return isUseful && button(label, () => this.space.transact({ require, do: operations }), tag);
+    const isDangerous = tag?.split('.').includes('danger') ?? operations.some(([, action]) => action === 'delete');
+    const work = () => this.space.transact({ require, do: operations });
+    return isUseful && (isDangerous ? dangerButton(label, work) : button(label, work, tag));
   }
 
   /**

@@ -1,5 +1,5 @@
 // Invitation links. The secret is behind the #, which a browser does not send to the site.
-import { button, copyable, notice } from './controls.js';
+import { button, copyable, dangerButton, notice } from './controls.js';
 import { dayOf } from './days.js';
 import { h } from './dom.js';
 import { readNote, writeNote } from './notes.js';
@@ -51,7 +51,7 @@ export async function invitationsCard(group) {
     !group.canSend && h('p.hint', {}, 'A new link needs a working connection to the server.'),
     // This row disappears with its button, so the card gets the focus. The Tab key then leads to the link, and not to its closing.
     group.canSend && !isUsable && h('div.actions', { 'data-key': 'invite' }, button('Invite', () => invite(group), 'button')),
-    open.length > 0 && h('div.actions', {}, button('Close all links', closeAll)));
+    open.length > 0 && h('div.actions', {}, dangerButton('Close all links', closeAll, 'Close all links? Guests who have not joined yet need a new one.')));
 }
 
 /**

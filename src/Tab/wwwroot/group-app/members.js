@@ -1,5 +1,5 @@
 // Rules do not govern membership. The library's own rights do: managers invite and remove, and owners appoint managers and owners.
-import { button, folded } from './controls.js';
+import { button, Danger, folded } from './controls.js';
 import { dayOf } from './days.js';
 import { guarded, h } from './dom.js';
 import { deletionQuestion, erasureQuestion } from './erasure.js';
@@ -56,8 +56,8 @@ function memberCard(group, app, { person, right }) {
       outranks && group.isOwner && button(`Make ${roles[otherRight]}`, () => group.space.setRight(person, otherRight)),
       changesOwners && right !== 'own' && button('Make owner', () => ask(promotionQuestion, person)),
       changesOwners && right === 'own' && button('Make manager', () => ask(demotionQuestion, person)),
-      outranks && button('Remove', () => remove(group, person)),
-      outranks && canErase(group) && button('Erase', () => ask(erasureQuestion, person))));
+      outranks && button('Remove', () => remove(group, person), Danger),
+      outranks && canErase(group) && button('Erase', () => ask(erasureQuestion, person), Danger)));
 }
 
 /**
@@ -69,8 +69,8 @@ function formerCard(group, person) {
     group.personRow(person, ['former member', admissionOf(group, person)].filter(Boolean).join(' · ')),
     h('div.actions', {},
       clearName(group, person),
-      group.canManage && button('Delete their entries', () => ask(deletionQuestion, person)),
-      canErase(group) && button('Erase', () => ask(erasureQuestion, person))));
+      group.canManage && button('Delete their entries', () => ask(deletionQuestion, person), Danger),
+      canErase(group) && button('Erase', () => ask(erasureQuestion, person), Danger)));
 }
 
 /**

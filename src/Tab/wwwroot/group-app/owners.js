@@ -1,5 +1,5 @@
 // Handing the group over, and leaving it. A change of the owners needs an owner's recovery phrase, so a stolen phone cannot make one.
-import { button, folded } from './controls.js';
+import { button, Danger, folded } from './controls.js';
 import { h } from './dom.js';
 import { readNote, writeNote } from './notes.js';
 import { phraseForm } from './phrase.js';
@@ -47,7 +47,7 @@ export function leaveSetting(group) {
   }
   return folded('Leave the group',
     h('p', {}, 'You leave with all your devices, and need a new link to come back. Your name and your entries stay, unless you ask an owner to erase them.'),
-    group.isOwner ? phraseForm(group, 'Leave', words => leave(group, words)) : button('Leave', () => leave(group), 'button'));
+    group.isOwner ? phraseForm(group, 'Leave', words => leave(group, words)) : button('Leave', () => leave(group), Danger));
 }
 
 /**

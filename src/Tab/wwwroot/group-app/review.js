@@ -1,5 +1,5 @@
 // The member's own transactions that were rolled back, and all that the group has undone.
-import { button } from './controls.js';
+import { button, dangerButton } from './controls.js';
 import { guarded, h } from './dom.js';
 import { dropSettledDrafts, loadSentDraft } from './draft-storage.js';
 import { reopenDraft, replacedEntries } from './drafts.js';
@@ -62,7 +62,7 @@ async function card(group, app, work) {
     work.isFinal && canDismiss && h('div.actions', {},
       sent && group.canWrite && button('Edit again', () => reopenDraft(work.entry, sent), 'button'),
       isAllowed && button(isConflict ? 'Use mine' : 'Retry', () => group.space.retry(work.entry), 'button'),
-      button('Dismiss', () => group.space.dismiss(work.entry))));
+      dangerButton('Dismiss', () => group.space.dismiss(work.entry), 'Give this change up for good?')));
 }
 
 /**

@@ -1,5 +1,5 @@
 // The tab for the member's own name, devices and data.
-import { button, folded } from './controls.js';
+import { button, Danger, folded } from './controls.js';
 import { devicesCard } from './devices.js';
 import { h } from './dom.js';
 import { exportGroup } from './export.js';
@@ -33,7 +33,7 @@ export function settings(group, app) {
       h('div.actions', {},
         button('Export', () => exportGroup(group, app.name, { withFiles: false })),
         group.isOnline && button('Export with files', () => exportGroup(group, app.name, { withFiles: true })),
-        button('Sign out', () => signOut(group, app)))));
+        button('Sign out', () => signOut(group, app), Danger))));
 }
 
 /**

@@ -1,5 +1,5 @@
 // One notice for all that was saved, and that the group has lost by going back to an earlier state.
-import { button, notice } from './controls.js';
+import { button, dangerButton, notice } from './controls.js';
 import { guarded, h } from './dom.js';
 import { nameOf, textsOf, wordsOf } from './summary.js';
 
@@ -16,13 +16,12 @@ const Roles = /** @type {Record<string, string>} */ ({ read: 'could only read', 
 export async function undoneNotice(group, entries) {
   if (entries.length === 0) return null;
   async function dismissAll() {
-    if (!confirm('Give up all of these for good?')) return;
     for (const { entry } of entries) await group.space.dismiss(entry);
   }
   return notice('The group has lost some changes',
     h('p', {}, 'They were saved, but then the group went back to an earlier state. Put back the ones that you still want.'),
     entries.map(entry => guarded(() => row(group, entry))),
-    entries.length > 1 && button('Dismiss all', dismissAll));
+    entries.length > 1 && dangerButton('Dismiss all', dismissAll, 'Give up all of these for good?'));
 }
 
 /**
@@ -37,7 +36,7 @@ async function row(group, work) {
     operation && !isAllowed && h('p.hint', {}, 'You cannot put this back, but the member who made the change may be able to.'),
     h('div.actions', {},
       isAllowed && button(operation?.[1] === 'delete' ? 'Remove again' : 'Put back', () => group.space.retry(work.entry), 'button'),
-      button('Dismiss', () => group.space.dismiss(work.entry))));
+      dangerButton('Dismiss', () => group.space.dismiss(work.entry), 'Give this change up for good?')));
 }
 
 /**
