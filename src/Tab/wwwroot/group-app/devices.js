@@ -60,6 +60,7 @@ function row(group, device) {
  * @param {string} words
  */
 async function remove(group, device, words) {
+  await group.requireServer();
   if (!confirm(`Remove “${nameOf(device)}”? Its unsent changes are lost, and guests who have not joined yet need a new invitation link.`)) return;
   await group.catchUp();
   await group.hhs.removeDevice(words, device.key);

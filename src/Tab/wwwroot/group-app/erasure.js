@@ -72,7 +72,8 @@ export async function deletionQuestion(group, person, app) {
  * @param {App} app
  */
 export function erasureNotice(group, app) {
-  if (isRunning) return notice('Erasing a person', h('p', {}, 'This needs the server, and can take a minute. Keep the page open.'));
+  const progress = group.isOnline ? 'This can take a minute. Keep the page open.' : 'This waits for a connection. You can also finish it later.';
+  if (isRunning) return notice('Erasing a person', h('p', {}, progress));
   /** @type {Erasure | null} */
   const unfinished = group.isOwner ? readNote(group, 'erasure') : null;
   if (unfinished) {

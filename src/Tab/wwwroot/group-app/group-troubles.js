@@ -2,7 +2,7 @@
 import { button, folded, notice } from './controls.js';
 import { guarded, h } from './dom.js';
 import { move, mustMove } from './moving.js';
-import { hasLeft } from './owners.js';
+import { hasLeft, isLeaving } from './owners.js';
 import { phraseForm } from './phrase.js';
 import { reloadNewest } from './release.js';
 import { logTrouble } from './troubles.js';
@@ -24,8 +24,7 @@ const notices = {
   contested,
   doubts,
   full,
-  holdingBack: group => !has(group, 'doubts') && notice('Your changes wait',
-    h('p', {}, 'Somebody is being removed. Your changes are sent once the server has confirmed that, so that the person cannot read them.')),
+  holdingBack,
   linksClosed: () => null,   // closedLinkNotice has it
   needsUpgrade: () => null,   // upgradeNotice has it
   notAdmitted: () => notice('The group has lost your admission',
@@ -68,6 +67,13 @@ function removalNotice(group) {
   return notice(isStillMember ? 'This device was removed' : 'You were removed from this group',
     h('p', {}, 'You still see the group as it was then. The others may not see your last changes.'),
     isStillMember ? h('a', { href: '#welcome' }, 'Add it again with your phrase') : h('p', {}, 'To come back, ask a manager for a new link.'));
+}
+
+/** @param {Group} group */
+function holdingBack(group) {
+  if (isLeaving(group)) return notice('You are leaving this group', h('p', {}, 'That is done once the server has confirmed it. New changes are not sent.'));
+  return !has(group, 'doubts') && notice('Your changes wait',
+    h('p', {}, 'Somebody is being removed. Your changes are sent once the server has confirmed that, so that the person cannot read them.'));
 }
 
 /** @param {Group} group */

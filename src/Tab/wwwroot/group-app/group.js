@@ -14,6 +14,7 @@ import { isOldFormat, whenFollowed } from './upgrade.js';
 /** @typedef {[map: string, action: 'put' | 'update' | 'increment' | 'delete', key: string, ...value: object[]]} Operation */
 
 const CatchUpMs = 60_000;
+const ConnectMs = 10_000;
 
 /** The open group, as the screens get it. No screen repeats the rules: it asks whether they allow a change. */
 export class Group {
@@ -97,6 +98,14 @@ export class Group {
     } finally {
       stopSync();
       ending.abort();
+    }
+  }
+
+  /** Fails at once without a connection, because a change of members would wait a minute, and then stay queued. */
+  async requireServer() {
+    for (const end = performance.now() + ConnectMs; ; await new Promise(resolve => setTimeout(resolve, 100))) {
+      if ((await this.hhs.peers()).some(peer => peer.isConnected)) return;
+      if (!this.isConnecting || performance.now() > end) throw new Error('That needs a connection, so nothing has changed. Try again when you are online.');
     }
   }
 

@@ -40,6 +40,7 @@ export async function invitationsCard(group) {
   const isUsable = open.some(one => one.link === made.id);
 
   async function closeAll() {
+    await group.requireServer();
     for (const one of await openLinks(group)) await group.space.closeLink(one.link);
   }
 

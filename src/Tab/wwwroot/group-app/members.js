@@ -47,13 +47,14 @@ function memberCard(group, app, { person, right }) {
   const outranks = right === 'manage' ? group.isOwner : right !== 'own' && group.canManage;
   const otherRight = right === 'write' ? 'manage' : 'write';
   const changesOwners = group.isOwner && !group.isOldFormat && person !== group.me;
+  const changeRight = () => group.requireServer().then(() => group.space.setRight(person, otherRight));
   return h('article', { 'data-key': person },
     group.personRow(person, [roles[right], person === group.me && 'you', admissionOf(group, person)].filter(Boolean).join(' · ')),
     group.hasNamesake(person) && h('p.hint', {}, 'This name appears twice. One person may have joined again, or somebody has taken another’s name.'),
     h('div.actions', {},
       guarded(() => app.memberActions?.(group, person)),
       clearName(group, person),
-      outranks && group.isOwner && button(`Make ${roles[otherRight]}`, () => group.space.setRight(person, otherRight)),
+      outranks && group.isOwner && button(`Make ${roles[otherRight]}`, changeRight),
       changesOwners && right !== 'own' && button('Make owner', () => ask(promotionQuestion, person)),
       changesOwners && right === 'own' && button('Make manager', () => ask(demotionQuestion, person)),
       outranks && button('Remove', () => remove(group, person), Danger),
@@ -96,6 +97,7 @@ function clearName(group, person) {
  * @param {string} person
  */
 async function remove(group, person) {
+  await group.requireServer();
   const closing = await knowsOpenLink(group, person) ? '\n\nThis also closes the invitation link. Guests who have not joined yet need a new one.' : '';
   if (!confirm(`Remove ${group.nameOf(person)}? They keep what they have read, but see nothing new.${closing}`)) return;
   await group.catchUp();

@@ -7,7 +7,7 @@ import { closeQuestion, questionCard } from './question.js';
 
 /** @import { Group } from './group.js' */
 
-let hasJustLeft = false;
+const Asked = 'asked';
 
 /** @param {Group} group */
 export function secondOwnerAdvice(group) {
@@ -35,7 +35,7 @@ export function demotionQuestion(group, person) {
 export function formatSetting(group) {
   return group.isOwner && !group.isOldFormat && group.status.format < 2 && folded('Update the group’s format',
     h('p', {}, 'The new format has deadlines, shared texts, ordered lists and exact amounts. All entries stay. You cannot undo this.'),
-    phraseForm(group, 'Update the format', words => group.space.raiseFormat({ words })));
+    phraseForm(group, 'Update the format', words => group.requireServer().then(() => group.space.raiseFormat({ words }))));
 }
 
 /** @param {Group} group */
@@ -55,10 +55,14 @@ export function leaveSetting(group) {
  * @param {Group} group
  */
 export function hasLeft(group) {
-  const isNoted = hasJustLeft || readNote(group, 'left') !== null;
-  if (isNoted && !hasJustLeft && group.access !== 'ended') writeNote(group, 'left', null);
-  return isNoted && group.access === 'ended';
+  const note = readNote(group, 'left'), hasEnded = group.access === 'ended';
+  if (note === Asked && hasEnded) writeNote(group, 'left', true);
+  if (note === true && !hasEnded) writeNote(group, 'left', null);
+  return note !== null && hasEnded;
 }
+
+/** @param {Group} group */
+export const isLeaving = group => readNote(group, 'left') === Asked;
 
 /** @param {Group} group */
 const isOnlyOwner = group => group.isOwner && !group.isOldFormat && group.members.filter(member => member.right === 'own').length === 1;
@@ -70,6 +74,7 @@ const isOnlyOwner = group => group.isOwner && !group.isOldFormat && group.member
  * @param {string} words
  */
 async function setRight(group, person, right, words) {
+  await group.requireServer();
   await group.space.setRight(person, right, { words });
   closeQuestion();
 }
@@ -79,9 +84,14 @@ async function setRight(group, person, right, words) {
  * @param {string} [words]
  */
 async function leave(group, words) {
+  await group.requireServer();
   const { unsealed } = await group.space.status();
   if (!confirm(`Leave the group?${unsealed > 0 ? ' Your changes that are not saved yet may be lost.' : ''}`)) return;
-  await group.space.remove(group.me, { words });
-  hasJustLeft = true;
-  writeNote(group, 'left', true);
+  writeNote(group, 'left', Asked);   // first, because the request stays queued if the connection ends
+  try {
+    await group.space.remove(group.me, { words });
+  } catch (failure) {
+    if (/** @type {import('../hhs.js').HhsError} */ (failure).code !== 'TimedOut') writeNote(group, 'left', null);
+    throw failure;
+  }
 }
