@@ -60,7 +60,7 @@ public sealed class EnteringTests(ChromiumFixture chromium) : IClassFixture<Chro
         await IsRefusedAsync(bob, "You were removed from the group after this link was made");
         await bob.SubmitAsync("Open the link", new { link = closed[..^9] });
         await IsRefusedAsync(bob, "A part of it is missing");
-        await bob.SubmitAsync("Open the link", new { link = await LinkAsync(app, ann) });
+        await bob.SubmitAsync("Open the link", new { link = $"Join us: {(await LinkAsync(app, ann)).Insert(90, " ")} See you on Friday!" });
         await bob.JoinAsync("Bob");
         await bob.SubmitAsync("Post", new { text = "I am back" });
         await ann.OpenAsync("Forum");

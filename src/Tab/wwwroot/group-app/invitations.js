@@ -13,6 +13,9 @@ import { readNote, writeNote } from './notes.js';
 const Uses = 1000;
 const Days = 30;
 
+/** Of a pasted message with a link. */
+const WordsMax = 500;
+
 /** The last link that this page has made. Nothing stores its secret. */
 let made = { id: '', url: '' };
 
@@ -23,6 +26,16 @@ let made = { id: '', url: '' };
 export function invitationIn(link) {
   const code = link.replace(/\s/g, '').match(/(?:^|#join=)hhs(?::|%3A)([\w-]+)/i)?.[1];
   return code ? `hhs:${code}` : null;
+}
+
+/**
+ * A text with spaces does not tell where its link ends, and the words after it begin. So this returns each possible invitation, the longest first.
+ * @param {string} text
+ */
+export function invitationsIn(text) {
+  const words = text.split(/\s+/, WordsMax);
+  const invitations = words.map((_, index) => invitationIn(words.slice(0, index + 1).join('')));
+  return [...new Set(invitations.filter(invitation => invitation !== null))].reverse();
 }
 
 /**

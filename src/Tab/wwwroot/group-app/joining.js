@@ -16,17 +16,20 @@ export class LinkRefusal extends Error {}
 /**
  * Resolves when this device can read the group.
  * @param {StoredGroups} groups
- * @param {string} invitation
+ * @param {string[]} invitations The readings of one link. The first that is complete counts.
  * @returns {Promise<Group>}
  */
-export async function join(groups, invitation) {
-  try {
-    return await (isToGroup(invitation) ? joinGroup(groups, invitation) : joinOldSpace(groups, invitation));
-  } catch (failure) {
-    const { code, message } = /** @type {HhsError} */ (failure);
-    if (!['InvalidOperation', 'Declined'].includes(code)) throw failure;
-    throw new LinkRefusal(message.startsWith('that is no invitation') ? Incomplete : messageOf(failure));
+export async function join(groups, invitations) {
+  for (const invitation of invitations) {
+    try {
+      return await (isToGroup(invitation) ? joinGroup(groups, invitation) : joinOldSpace(groups, invitation));
+    } catch (failure) {
+      const { code, message } = /** @type {HhsError} */ (failure);
+      if (!['InvalidOperation', 'Declined'].includes(code)) throw failure;
+      if (!message.startsWith('that is no invitation')) throw new LinkRefusal(messageOf(failure));
+    }
   }
+  throw new LinkRefusal(Incomplete);
 }
 
 /**

@@ -3,7 +3,7 @@ import { button, field, folded, form, notice } from './controls.js';
 import { h } from './dom.js';
 import { redraw, show } from './drawing.js';
 import { showError } from './errors.js';
-import { groupIdOf, invitationIn } from './invitations.js';
+import { groupIdOf, invitationIn, invitationsIn } from './invitations.js';
 import { Incomplete, join, LinkRefusal } from './joining.js';
 import { nameField, setName } from './names.js';
 import { admitThisDevice, askOperator, mayFound, useOperatorLink } from './operator.js';
@@ -71,7 +71,7 @@ class Welcome {
   #groups = null;
   /** The text of the work that hides the forms, if any. */
   #work = '';
-  /** @type {{ invitation: string, hash: string } | null} A pasted link stays out of the browser's history. It counts until the address changes. */
+  /** @type {{ link: string, hash: string } | null} A pasted link stays out of the browser's history. It counts until the address changes. */
   #pasted = null;
   #refused = { invitation: '', reason: '' };
   /** @type {boolean | null} */
@@ -106,7 +106,8 @@ class Welcome {
     return group;
   }
 
-  get #invitation() { return this.#pasted?.hash === location.hash ? this.#pasted.invitation : invitationIn(location.hash); }
+  get #link() { return this.#pasted?.hash === location.hash ? this.#pasted.link : location.hash; }
+  get #invitation() { return invitationIn(this.#link); }
 
   // The stored groups come last, so that their arrival does not move a field in which the visitor types.
   #draw() {
@@ -173,7 +174,7 @@ class Welcome {
     const rows = (await groups.all()).map(async group => {
       const { access } = await group.status();
       const people = /** @type {Map<string, any>} */ (await group.map('People').find({ orderBy: 'name', take: NamesShown }));
-      const names = [...people.values()].map(({ name }) => name).filter(name => typeof name === 'string');
+      const names = [...people.values()].map(({ name }) => name).filter(name => typeof name === 'string').sort((one, other) => one.localeCompare(other));
       const details = [group.id === lastId && 'opened last', access === 'ended' && 'you are no longer in it'];
       return h('div.row', { 'data-key': group.id },
         h('div.grow', {}, names.join(', ') || 'A group', h('small', {}, details.filter(Boolean).join(' · '))),
@@ -205,7 +206,7 @@ class Welcome {
     if (!invitation) throw new Error('That is no invitation link. Paste all of it.');
     const stored = this.#groups && await invitedGroup(this.#groups, invitation);
     if (stored) this.#onEntered(stored);
-    else this.#pasted = { invitation, hash: location.hash };
+    else this.#pasted = { link, hash: location.hash };
   }
 
   /** @param {string} name */
@@ -224,11 +225,12 @@ class Welcome {
    * @param {string} name
    */
   async #join(invitation, name) {
+    const readings = invitationsIn(this.#link);
     try {
       await this.#run('Joining the group…', async groups => {
         const stored = await invitedGroup(groups, invitation);
         if (stored) this.#onEntered(stored);
-        else await this.#enterAs(name, await join(groups, invitation));
+        else await this.#enterAs(name, await join(groups, readings));
       });
     } catch (failure) {
       if (!(failure instanceof LinkRefusal)) throw failure;
