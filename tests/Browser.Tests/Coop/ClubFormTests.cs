@@ -42,7 +42,7 @@ public sealed class ClubFormTests(ChromiumFixture chromium) : IClassFixture<Chro
         await bob.ClickAsync("Edit");
         await bob.ClickAsync("Save");
         await bob.SeesAsync("Choose what to keep");
-        await bob.SeesAsync("1. Fees: 90 euros 2. Regatta: cancelled", within: "Somebody else has also changed “Minutes”");
+        await bob.SeesAsync("1. Fees: 90 euros 2. Regatta: cancelled", within: "Another member or device has also changed “Minutes”");
         await bob.ClickAsync("Keep both");
         await bob.ClickAsync("Save");
         await ann.SeesAsync("1. Fees: 90 euros 2. Regatta: cancelled 2. Regatta: 19 June");
@@ -95,7 +95,7 @@ public sealed class ClubFormTests(ChromiumFixture chromium) : IClassFixture<Chro
         await ann.ClickAsync("Save");
         await bob.SeesAsync("Tern, no note, 5");
         await bob.Page.EvaluateExpressionAsync("openGate()");
-        await bob.SeesAsync("Somebody else has just changed this.");
+        await bob.SeesAsync("Another member or device has just changed this.");
         await bob.ClickAsync("Save");
         await bob.ClickAsync("Keep mine");
         await bob.ClickAsync("Save");
@@ -149,7 +149,7 @@ public sealed class ClubFormTests(ChromiumFixture chromium) : IClassFixture<Chro
         await bob.Page.GoToAsync($"{app.Address}/#events");
         await ann.SeesAsync("Gull, Oiled, 7");
         await bob.SeesAsync("Your entry for “Outing” not saved This event is full. Dismiss");
-        await bob.SeesAsync("Your change to “January” not saved Somebody else has changed this first. 1. Fees: 90 euros 2. Regatta: 19 June");
+        await bob.SeesAsync("Your change to “January” not saved Another member or device has changed this first. 1. Fees: 90 euros 2. Regatta: 19 June");
         await bob.SeesButtonsAsync("Your change to “January”", "Edit again", "Dismiss");
         await bob.ClickAsync("Join the waiting list");
         await bob.SeesFinalAsync("Waiting list");

@@ -173,7 +173,7 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
     {
         await bob.SeesAsync("Your loan: Drill not saved Somebody else has borrowed this tool.");
         await bob.SeesAsync("Your post: Is this spam? not saved That post is gone.");
-        await bob.SeesAsync("Your change in Posts not saved Somebody else has removed this first. Who mends boats?");
+        await bob.SeesAsync("Your change not saved Another member or device has removed this first. Who mends boats?");
         await bob.SpeaksPlainlyAsync();
         await bob.ClickAsync("Dismiss", within: "Who mends boats?");
         await bob.SeesButtonsAsync("Your loan", "Dismiss");

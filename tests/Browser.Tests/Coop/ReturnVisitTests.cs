@@ -44,7 +44,7 @@ public sealed class ReturnVisitTests(ChromiumFixture chromium) : IClassFixture<C
         await ReturnAsync(ann, app);
         await ann.SeesAsync(Markup);
         await ann.SeesButtonsAsync("", "Post", "Reply", "Reply", "Reply");
-        Assert.Equal(0, await ann.Page.EvaluateExpressionAsync<int>("document.querySelectorAll('#page :is(img, .notice, .pending, [data-key=Edit])').length"));
+        Assert.Equal(0, await ann.Page.EvaluateExpressionAsync<int>("document.querySelectorAll('#page :is(img, .notice, [data-key=Edit])').length"));
         await WriteWhileWaitingAsync(ann);
         await LoseTheFormAsync(ann, app);
         await LeaveWhileWaitingAsync(ann, app);
@@ -153,6 +153,7 @@ public sealed class ReturnVisitTests(ChromiumFixture chromium) : IClassFixture<C
         await ann.SubmitAsync("Post", new { text = "Stored at last" });
         await RuntimeGate.WhenStoredAsync(ann.Page, "Stored at last");
         await ReturnAsync(ann, app);
+        await ann.SeesWaitingAsync("Stored at last");
         await ReplyAsync(ann, "Ladders", "Mine is longer");
         await ann.Page.EvaluateExpressionAsync("location.hash = '#settings'");
         await ann.UntilAsync("() => location.hash === ''");

@@ -108,7 +108,7 @@ public sealed class WordingTests(ChromiumFixture chromium) : IClassFixture<Chrom
     // The first member has renamed herself, so the order of admission must not give her the plain name.
     private static async Task TellNamesakesApartAsync(Neighbour ann)
     {
-        string[] written = ["ANN\u3164", "Ann", "\u0410nn", "Ann (no. 2)", "Bob", "A former member", "Cyr\u03B1", "Zoë"];
+        string[] written = ["ANN\u3164", "Ann", "\u0410nn", "Ann (no. 2)", "Bob", "A former member", "Cyr\u03B1", "Zoë", "Gus (treasurer)", "Bo (no. l)"];
         string[] shown = await ann.Page.EvaluateFunctionAsync<string[]>("""
             async written => {
               const { displayNames } = await import('/group-app/names.js');
@@ -122,7 +122,7 @@ public sealed class WordingTests(ChromiumFixture chromium) : IClassFixture<Chrom
         Assert.Equal(
             [
                 "ANN\u1160 (no. 1)", "Ann (no. 2)", "\u0410nn (no. 3)", "Ann no. 2 (no. 4)", "Bob", "A former member (no. 6)", "Cyr\u03B1 (no. 7)", "Zoë",
-                "A former member",
+                "Gus (treasurer)", "Bo no. l", "A former member",
             ],
             shown);
     }

@@ -6,7 +6,7 @@ import { field, form, h } from '../group-app.js';
 export async function bank(group) {
   const accounts = await group.map('Accounts').all();
   const payees = group.members.filter(({ person }) => person !== group.me && accounts.has(person));
-  const canPay = payees.length > 0 && await group.allows(payment(group, payees[0].person, 1, ''));
+  const canPay = group.canWrite && accounts.has(group.me) && payees.length > 0;
 
   // Trust only the final balance: a payer can still spend the rest elsewhere.
   const final = /** @type {Record<string, { minutes: number }>} */ ((await group.space.readFinal()).Accounts ?? {});
@@ -31,7 +31,7 @@ export async function bank(group) {
     h('article', {}, h('h2', {}, 'Time bank'), group.members.map(({ person }) => account(person))),
     canPay && h('article', {}, form('Pay', pay,
       group.chooseMember('to', 'To', { members: payees }),
-      field('input', 'minutes', 'Minutes', { type: 'number', min: 1 }),
+      field('input', 'minutes', 'Minutes', { type: 'number', min: 1, max: 999_999 }),
       field('input', 'note', 'For which help?'))),
     group.latest('Payments', { search: ['note'] }, (paid, key) => h('article', {},
       group.byline('Payments', key, paid),

@@ -7,7 +7,7 @@ import { field, folded, form, h } from '../group-app.js';
 export async function polls(group) {
   /** @param {Record<string, string>} values */
   function ask({ question, answers }) {
-    const options = answers.split('\n').map(line => line.trim()).filter(Boolean);
+    const options = [...new Set(answers.split('\n').map(line => line.trim()).filter(Boolean))];
     return group.map('Polls').add({ by: group.me, at: Date.now(), question, options, isOpen: true });
   }
 
@@ -46,7 +46,7 @@ async function card(group, key, poll) {
     group.byline('Polls', key, poll),
     h('h2', {}, poll.question),
     poll.options.map(answer),
-    refusal && h('p.hint', {}, refusal),
+    refusal && h('p.hint', {}, refusal, !await group.map('Accounts').get(group.me) && [' Managers do that under ', h('a', { href: '#time' }, 'Time'), '.']),
     h('div.actions', {},
       poll.isOpen ? group.action('Close the poll', [['Polls', 'update', key, { isOpen: false }]], 'button.danger') : h('small', {}, 'This poll is closed.'),
       group.action('Remove', [['Polls', 'delete', key]])));

@@ -33,7 +33,7 @@ function card({ name, field, theirs, choose }) {
   }
 
   return h('article.notice', { 'data-key': name },
-    h('b', { role: 'status' }, `Somebody else has also changed “${labelOf(field)}”`),
+    h('b', { role: 'status' }, `Another member or device has also changed “${labelOf(field)}”`),
     h('small', {}, 'Their version:'),
     h('p.text.quote', { dir: 'auto' }, textOf(field, theirs) || '(empty)'),
     hasLines(field) && h('small', {}, 'You choose only for the lines that you have both changed.'),

@@ -1,5 +1,5 @@
-// A member's own devices: naming this one, and removing a lost one.
-import { folded } from './controls.js';
+// A member's own devices: naming them, and removing a lost one.
+import { field, folded, form } from './controls.js';
 import { h } from './dom.js';
 import { phraseForm } from './phrase.js';
 
@@ -30,6 +30,7 @@ export async function devicesCard(group) {
   return h('article', { 'data-key': 'devices' },
     h('h2', {}, 'Your devices'),
     devices.map(device => row(group, device)),
+    devices.length > 1 && h('p.hint', {}, 'A device that has signed out stays in this list, until you remove it as lost.'),
     h('p.hint', {}, 'To add a device, open this site there, and choose “I am a member on another device”. It asks for your recovery phrase.'));
 }
 
@@ -48,9 +49,22 @@ const nameOf = device => hasDefaultName(device) ? 'A new device' : String(device
  */
 function row(group, device) {
   const canRemove = !device.isThis && group.isOnline;
+  const nameField = field('input', 'name', 'The device’s name', { value: nameOf(device), maxlength: 40 });
   return h('div.message', { 'data-key': device.key },
     h('div', {}, nameOf(device), device.isThis && h('small', {}, 'this device')),
-    canRemove && folded('This one is lost', phraseForm(group, 'Remove the device', words => remove(group, device, words))));
+    h('div.actions', {},
+      folded('Rename', form('Save', ({ name }) => rename(group, device, name), nameField)),
+      canRemove && folded('This one is lost', phraseForm(group, 'Remove the device', words => remove(group, device, words)))));
+}
+
+/**
+ * @param {Group} group
+ * @param {Device} device
+ * @param {string} name
+ */
+async function rename({ hhs }, { key }, name) {
+  if ((await hhs.devices()).some(other => other.key !== key && other.name === name)) throw new Error('Another of your devices has had that name.');
+  await hhs.nameDevice(key, name);
 }
 
 /**

@@ -18,7 +18,7 @@ import { isEqual } from './operations.js';
 
 /** @typedef {{ sender?: Sender, items: Items, endTurn?: () => void }} Work A button's work has no sender. */
 
-export const JustChanged = 'Somebody else has just changed this. Check your entries, and save again.';
+export const JustChanged = 'Another member or device has just changed this. Check your entries, and save again.';
 const ConditionFieldsMax = 64;
 const WrittenMax = 3;
 

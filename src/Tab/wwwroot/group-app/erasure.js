@@ -16,7 +16,7 @@ import { find } from './sentences.js';
 
 /** @type {import('./sentences.js').Table} The copies that `forget` cannot reach. */
 const Limits = [
-  [/^The members' other devices/, 'The members’ devices forget when they next open the app.'],
+  [/^The members' other devices/, 'A member’s device forgets when it next opens the app with a connection. Until then, it still shows the person.'],
   [/^The devices of removed people/, 'The devices of former members, and removed devices, keep all that they have read.'],
   [/^A relay that does not seal/, 'Another server that carries the group forgets when it next hears from it.'],
   [/^A write that is unsent/, 'A member’s unsent or refused change stays on their device, with any text that it quotes.'],
@@ -106,6 +106,7 @@ async function erase(group, app, { person, maps }) {
     const kept = await deleteItems(group, app, person, maps);
     const limits = (await group.space.forget()).map(limitText);
     result = { title: kept.length > 0 ? 'The person is erased only in part' : 'The person is erased', kept, limits: [...new Set(limits)] };
+    if (kept.length === 0) writeNote(group, 'erased', [...new Set([...readNote(group, 'erased') ?? [], person])]);
     writeNote(group, 'erasure', null);
   } finally {
     isRunning = false;

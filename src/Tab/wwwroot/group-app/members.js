@@ -4,6 +4,7 @@ import { dayOf } from './days.js';
 import { guarded, h } from './dom.js';
 import { deletionQuestion, erasureQuestion } from './erasure.js';
 import { invitationsCard, knowsOpenLink } from './invitations.js';
+import { readNote } from './notes.js';
 import { demotionQuestion, promotionQuestion, secondOwnerAdvice } from './owners.js';
 import { ask, openQuestion } from './question.js';
 
@@ -25,7 +26,8 @@ export function members(group, app) {
   const former = [...group.people.keys()].filter(person => !present.has(person));
   const shown = group.members.slice(0, shownCount);
   const admitted = canErase(group) ? group.roster?.people.map(({ person }) => person) ?? [] : [];
-  const nameless = admitted.filter(person => !present.has(person) && !group.people.has(person)).reverse();
+  const erased = new Set(readNote(group, 'erased'));
+  const nameless = admitted.filter(person => !present.has(person) && !group.people.has(person) && !erased.has(person)).reverse();
   return h('section', {},
     group.canManage && [openQuestion(group, app), invitationsCard(group)],
     secondOwnerAdvice(group),

@@ -1,7 +1,7 @@
 // A site that is deployed anew has another relay, with another key. The group waits until an owner has made that relay its sealer.
 import { notice } from './controls.js';
 import { h } from './dom.js';
-import { admitThisDevice, isRefusal } from './operator.js';
+import { admitThisDevice, isRefused, mayFound, refusalNotice } from './operator.js';
 import { phraseForm } from './phrase.js';
 import { relay } from './site.js';
 
@@ -15,7 +15,7 @@ let checkedAt = -Infinity;
 
 /** @param {Group} group */
 export async function moveNotice(group) {
-  if (!await mustMove(group)) return null;
+  if (!await mustMove(group)) return refusalNotice(group);
   const title = 'The group has a new server';
   if (!group.isOwner) {
     const owners = group.members.filter(member => member.right === 'own').map(member => group.nameOf(member.person));
@@ -23,11 +23,16 @@ export async function moveNotice(group) {
       h('p', {}, `An owner must move the group there: ask ${owners.join(' or ')} to open the app.`),
       h('p', {}, 'Your changes wait until then, and are not lost.'));
   }
+  const needsLink = await isRefused(group.hhs) && !await mayFound();
   return notice(title,
     h('p', {}, 'All changes wait until an owner moves the group there. Do that on the device that you have used last.'),
-    h('p.hint', {}, 'If you did not expect this, first ask the person who runs the site.'),
-    phraseForm(group, 'Move the group', words => move(group, words)));
+    needsLink
+      ? h('p', {}, 'First ask the person who runs the site for its setup link, and open that in this browser.')
+      : [h('p.hint', {}, 'If you did not expect this, first ask the person who runs the site.'), moveForm(group)]);
 }
+
+/** @param {Group} group */
+const moveForm = group => phraseForm(group, 'Move the group', words => move(group, words));
 
 /**
  * Only a connected relay counts, because a page that the browser has kept may still name the former one.
@@ -51,7 +56,7 @@ export async function move({ hhs, space }, words) {
     await admitThisDevice(hhs);
   } catch (failure) {
     // An owner needs no setup link if the server carries the group already.
-    if ((await hhs.peers()).some(peer => peer.isConnected && isRefusal(peer.trouble))) throw failure;
+    if (await isRefused(hhs)) throw failure;
   }
   await space.takeOver({ sealer: siteRelay, words });
 }

@@ -65,14 +65,16 @@ export function nameNotice(group) {
 }
 
 /**
- * Line breaks and direction marks would change the text around a name, and brackets could imitate a member's number.
+ * Line breaks and direction marks would change the text around a name, and brackets around a number could imitate a member's.
  * @param {unknown} written
  * @returns {string} Empty if nothing is visible.
  */
 function readable(written) {
   if (typeof written !== 'string') return '';
   if (written === 'Always-on sealer') return 'Always-on computer';   // the name that `hhs sealer` writes into a space of the old format
-  const name = written.normalize('NFKC').replace(/\p{Bidi_Control}/gu, '').replace(/[\s\p{Ps}\p{Pe}]+/gu, ' ').trim();
+  const plain = written.normalize('NFKC').replace(/\p{Bidi_Control}/gu, '');
+  const hasNumber = /\p{N}/u.test(plain) || plain.split(/\p{Ps}/u).slice(1).some(part => /^no.{0,2}$/u.test(lookOf(part)));
+  const name = plain.replace(hasNumber ? /[\s\p{Ps}\p{Pe}]+/gu : /\s+/g, ' ').trim();
   return /[^\s\p{C}\p{Default_Ignorable_Code_Point}\u2800]/u.test(name) ? name : '';
 }
 

@@ -71,6 +71,9 @@ export function isRefusal(trouble) {
   return trouble?.includes('hhs.relay.members-only') ?? false;
 }
 
+/** @param {Hhs} hhs */
+export const isRefused = async hhs => (await hhs.peers()).some(peer => peer.isConnected && isRefusal(peer.trouble));
+
 /**
  * The notice for a group that the server does not carry.
  * @param {Group} group
@@ -78,7 +81,7 @@ export function isRefusal(trouble) {
 export async function refusalNotice(group) {
   const isWaiting = group.status.troubles.some(trouble => trouble.kind === 'sealerAway');
   if (group.access === 'ended' || !isWaiting) return null;
-  if (!(await group.hhs.peers()).some(peer => peer.isConnected && isRefusal(peer.trouble))) return null;
+  if (!await isRefused(group.hhs)) return null;
   return notice('The server does not carry this group',
     h('p', {}, 'Your changes wait on this device. Ask the person who runs this site for its setup link, and open it in this browser.'),
     h('small', {}, 'It is enough that one member does this.'));

@@ -10,7 +10,7 @@ const Attributes = new Set(('accept autocomplete checked class colspan data-draf
   + 'maxlength min minlength multiple name pattern placeholder rel required role rows rowspan selected step style target title type value').split(' '));
 
 /** Passing states, secrets, and buttons that do not send a form. */
-const Unstored = '[data-unstored], .pending, .final, .notice, .phrase, [readonly], [type=password], [type=hidden], [type=button], button:not(form button)';
+const Unstored = '[data-unstored], .final, .notice, .phrase, [readonly], [type=password], [type=hidden], [type=button], button:not(form button)';
 const Invitation = /hhs(:|%3A)[\w-]{20}|#(join|found)=/i;
 
 /**

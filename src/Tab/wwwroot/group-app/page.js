@@ -7,7 +7,6 @@ import { members } from './members.js';
 import { moveNotice } from './moving.js';
 import { nameNotice } from './names.js';
 import { readNews } from './news.js';
-import { refusalNotice } from './operator.js';
 import { phraseNotice } from './phrase.js';
 import { review } from './review.js';
 import { rulesNotice } from './rules.js';
@@ -20,9 +19,7 @@ import { upgradeNotice } from './upgrade.js';
 /** @import { Group } from './group.js' */
 /** @import { App } from './start.js' */
 
-const notices = [
-  strayDraftNotices, moveNotice, refusalNotice, groupTroubles, erasureNotice, closedLinkNotice, upgradeNotice, rulesNotice, nameNotice, phraseNotice, review,
-];
+const notices = [strayDraftNotices, moveNotice, groupTroubles, erasureNotice, closedLinkNotice, upgradeNotice, rulesNotice, nameNotice, phraseNotice, review];
 
 /**
  * @param {Group} group

@@ -6,7 +6,7 @@ import { withoutMetadata } from './photo-copy.js';
 
 /** @import { Attachment, HhsError } from '../hhs.js' */
 /** @import { Group } from './group.js' */
-/** @typedef {'loading' | 'unsent' | 'ready' | 'unreadable'} State */
+/** @typedef {'loading' | 'missing' | 'unsent' | 'ready' | 'unreadable'} State */
 
 /** A larger picture is downloaded only on request. Previews are smaller. */
 const ShownBytesMax = 1 << 20;
@@ -76,6 +76,7 @@ async function image({ hhs }, file) {
   async function load() {
     states.set(id, 'loading');
     try {
+      if ((await hhs.attachment(file)).here < file.size) setState('missing');
       await hhs.url(file);
       await followUpload();
     } catch (failure) {
@@ -87,7 +88,8 @@ async function image({ hhs }, file) {
   }
 
   if (!states.has(id)) load();
-  if (states.get(id) === 'loading') return h('p.empty', {}, 'The photo has not arrived yet.');
+  if (states.get(id) === 'loading') return h('p.empty', {}, 'Loading the photo…');
+  if (states.get(id) === 'missing') return h('p.empty', {}, 'The photo has not arrived yet.');
   if (states.get(id) === 'unreadable') return unreadable();
   const src = await hhs.url(file);   // asked each time, because old URLs are revoked
   return h('div', {},

@@ -6,7 +6,7 @@ import { reopenDraft, replacedEntries } from './drafts.js';
 import { isFailedCondition } from './edits.js';
 import { isEqual } from './operations.js';
 import { reasonText } from './sentences.js';
-import { summaryOf } from './summary.js';
+import { propertyText, summaryOf } from './summary.js';
 import { undoneNotice } from './undone.js';
 
 /** @import { Account } from '../hhs.js' */
@@ -51,11 +51,13 @@ async function card(group, app, work) {
   const sent = isOvertaken && await exists(group, first) && loadSentDraft(group.space.id, work.entry);
   const isConflict = Conflict.test(work.reason);
   const present = isConflict ? (await Promise.all(operations.map(operation => presentValues(group, operation)))).flat() : [];
+  const names = [...group.people.keys()].map(person => group.nameOf(person)).filter(name => title.includes(name));
+  const isNotInTitle = (/** @type {string} */ text) => !title.includes(text) && !names.includes(text.replace(/^[\w ]+: /, ''));
   const canDismiss = !group.isOldFormat;   // in a space of the old format, a dismissal is a write
   return h('article.notice', { 'data-key': work.entry },
     h('div.row', { role: 'status' }, h('b.grow', {}, title), h('span.badge.void', {}, UnknownOutcome.test(work.reason) ? 'unconfirmed' : 'not saved')),
     h('p', {}, reason),
-    summary.texts.filter(text => !title.includes(text)).map(text => h('p.text.quote', { dir: 'auto' }, text)),
+    summary.texts.filter(isNotInTitle).map(text => h('p.text.quote', { dir: 'auto' }, text)),
     present.length > 0 && h('p', {}, 'It now has:'),
     present.map(text => h('p.text.quote', { dir: 'auto' }, text)),
     !work.isFinal && h('p.hint', {}, 'It can still go through, so do not enter it again yet.'),
@@ -81,7 +83,7 @@ async function describe(group, app, first) {
 }
 
 /**
- * The values that an operation would replace, each after its property's name.
+ * The values that an operation would replace.
  * @param {Group} group
  * @param {Operation} operation
  */
@@ -89,7 +91,7 @@ async function presentValues(group, [map, action, key, written]) {
   const item = action === 'put' || action === 'update' ? await group.space.map(map).get(key) : null;
   const [present, own] = /** @type {Record<string, unknown>[]} */ ([item ?? {}, written ?? {}]);
   const replaced = Object.keys(present).filter(name => (action === 'put' || name in own) && !isEqual(present[name], own[name]));
-  return replaced.map(name => `${name}: ${typeof present[name] === 'string' ? present[name] : JSON.stringify(present[name])}`);
+  return replaced.map(name => propertyText(group, present, name));
 }
 
 /**
@@ -102,7 +104,7 @@ async function reasonOf(group, { reason }, first) {
   const isMissing = reason.includes('there is no item');
   if (!isMissing && !isFailedCondition(reason)) return reasonText(reason);
   const isRemoved = isMissing || (first?.[1] !== 'put' && !await exists(group, first));
-  return isRemoved ? 'Somebody else has removed this first.' : 'Somebody else has changed this first.';
+  return isRemoved ? 'Another member or device has removed this first.' : 'Another member or device has changed this first.';
 }
 
 /**

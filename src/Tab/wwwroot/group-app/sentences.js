@@ -12,9 +12,11 @@ const Reload = 'This page has lost its data. Reload it.';
 const Reasons = [
   [/^the item does not fit|^The rules have no such map/, 'The group’s rules do not know this kind of entry. An owner may have to adopt new rules first.'],
   [/^no rule allows this/, 'The group’s rules do not allow this.'],
+  [/^This device was removed\. The write/, 'You made this change just before you or this device left the group. Check whether the others have it.'],
+  [/^The outcome is unknown/, 'This device cannot tell whether the group has this change. Check that before you make it again.'],
   [/^too many steps/, 'This change is too large for the group’s rules. Make it in smaller parts.'],
   [/there is no item|^a precondition does not hold: .* does not exist$/, 'This no longer exists.'],
-  [/^a precondition does not hold|^Somebody else has changed this item/, 'Somebody else has changed this first.'],
+  [/^a precondition does not hold|^Somebody else has changed this item/, 'Another member or device has changed this first.'],
   [/^the change of \w+ is not possible/, 'This change is no longer possible.'],
 ];
 

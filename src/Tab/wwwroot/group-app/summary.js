@@ -19,7 +19,7 @@ export async function summaryOf(group, [map, action, key, value = {}]) {
   const name = (action !== 'put' && nameOf(stored)) || await firstName(group, [...references, key], map);
   const titles = name
     ? { put: `Your entry for “${name}”`, delete: `Your removal from “${name}”`, change: `Your change to “${name}”` }
-    : { put: `Your entry in ${wordsOf(map)}`, delete: `Your removal from ${wordsOf(map)}`, change: `Your change in ${wordsOf(map)}` };
+    : { put: 'Your new entry', delete: 'Your removal of an entry', change: 'Your change' };
   if (action === 'delete') return { title: nameOf(stored) ? `Your removal of “${name}”` : titles.delete, texts: [] };
   return { title: action === 'put' ? titles.put : titles.change, texts: action === 'increment' ? [] : textsOf(group, value) };
 }
@@ -32,6 +32,9 @@ const isText = value => typeof value === 'string' && value !== '' && !Key.test(v
 
 /** @param {string} identifier */
 export const wordsOf = identifier => identifier.replace(/(?<lower>[a-z])(?<upper>[A-Z])/g, '$<lower> $<upper>').replaceAll('_', ' ');
+
+/** @param {string} property */
+const labelOf = property => property[0].toUpperCase() + wordsOf(property).slice(1).toLowerCase();
 
 /** @param {Item} [item] */
 export function nameOf(item) {
@@ -67,6 +70,18 @@ export function textsOf(group, item) {
   return Object.entries(item).flatMap(([property, value]) => {
     const parts = [value].flat();
     const people = parts.filter(part => part !== group.me && group.people.has(part)).map(person => group.nameOf(person));
-    return [people.length > 0 ? `${wordsOf(property)}: ${people.join(', ')}` : parts.filter(isText).join('\n')].filter(Boolean);
+    return [people.length > 0 ? `${labelOf(property)}: ${people.join(', ')}` : parts.filter(isText).join('\n')].filter(Boolean);
   });
+}
+
+/**
+ * @param {Group} group
+ * @param {object} item
+ * @param {string} property
+ */
+export function propertyText(group, item, property) {
+  const value = /** @type {Item} */ (item)[property];
+  if (typeof value === 'number') return `${labelOf(property)}: ${value}`;
+  if (typeof value === 'boolean') return `${labelOf(property)}: ${value ? 'yes' : 'no'}`;
+  return textsOf(group, { [property]: value })[0] ?? `${labelOf(property)}: ${value === undefined ? 'empty' : '…'}`;
 }

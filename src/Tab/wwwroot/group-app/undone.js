@@ -1,7 +1,7 @@
 // One notice for all that was saved, and that the group has lost by going back to an earlier state.
 import { button, dangerButton, notice } from './controls.js';
 import { guarded, h } from './dom.js';
-import { nameOf, textsOf, wordsOf } from './summary.js';
+import { nameOf, propertyText, textsOf, wordsOf } from './summary.js';
 
 /** @import { Account } from '../hhs.js' */
 /** @import { Group, Operation } from './group.js' */
@@ -59,18 +59,6 @@ async function itemTexts(group, [map, , key, lost]) {
 
 /** @type {(item: object, property: string) => unknown} */
 const valueOf = (item, property) => /** @type {Record<string, unknown>} */ (item)[property];
-
-/**
- * @param {Group} group
- * @param {object} item
- * @param {string} property
- */
-function propertyText(group, item, property) {
-  const value = valueOf(item, property);
-  if (typeof value === 'number') return `${wordsOf(property)}: ${value}`;
-  if (typeof value === 'boolean') return `${wordsOf(property)}: ${value ? 'yes' : 'no'}`;
-  return textsOf(group, { [property]: value })[0] ?? `${wordsOf(property)}: ${value === undefined ? 'empty' : '…'}`;
-}
 
 /**
  * @param {Group} group
