@@ -1,13 +1,15 @@
 // Saves the group's present contents as one unencrypted JSON file.
 import { download } from './controls.js';
+import { nameOf } from './summary.js';
 
 /** @import { Attachment } from '../hhs.js' */
 /** @import { Group } from './group.js' */
 
 const FilesAtOnce = 4;
+const NamesShown = 3;
 
 /**
- * The property `files` has a data URL for each attachment's id.
+ * The property `files` has a data URL for each attachment's id. If a file cannot be read, `missing` names its item, and `files` has its preview.
  * @param {Group} group
  * @param {string} name
  * @param {{ withFiles: boolean }} options
@@ -16,24 +18,33 @@ export async function exportGroup(group, name, { withFiles }) {
   const exportedAt = new Date().toISOString();
   const members = group.members.map(({ person, right }) => ({ person, right, name: group.nameOf(person) }));
   const maps = await group.space.read();
-  const wanted = withFiles ? attachmentsIn(maps) : [];
-  const files = await readFiles(group, wanted);
+  const items = Object.entries(maps).flatMap(([map, ofMap]) => Object.entries(ofMap).map(([key, item]) => ({ map, key, item })));
+  const wanted = withFiles ? items.flatMap(place => attachmentsIn(place.item).map(file => ({ ...place, file }))) : [];
+  const originals = await readFiles(group, wanted.map(({ file }) => file));
+  const lacking = wanted.filter((_, index) => originals[index] === null);
+  const previews = await readFiles(group, lacking.flatMap(({ file }) => attachmentsIn(file.preview)));
+  const files = [...originals, ...previews].filter(file => file !== null);
+  const missing = lacking.map(({ map, key, file }) => ({ map, key, attachment: file.attachment }));
 
   // The files are appended as blobs, because together they can exceed the longest string.
-  const start = JSON.stringify({ exportedAt, rules: JSON.parse(group.rules), members, maps }, null, 2).slice(0, -'\n}'.length);
+  const start = JSON.stringify({ exportedAt, rules: JSON.parse(group.rules), members, maps, missing }, null, 2).slice(0, -'\n}'.length);
   const parts = [start, ',\n  "files": {\n', ...files.flatMap(file => [',\n', file]).slice(1), '\n  }\n}\n'];
   download(new File(parts, `${name}-${exportedAt.slice(0, 10)}.json`, { type: 'application/json' }));
-  if (files.length < wanted.length) throw new Error(`The export has ${files.length} of ${wanted.length} files. The others could not be downloaded.`);
+  if (lacking.length === 0) return;
+  const names = lacking.slice(0, NamesShown).map(({ map, item }) => `“${nameOf(/** @type {any} */ (item)) || map}”`).join(', ');
+  const advice = group.isOnline ? 'Ask their authors to open the app, and export again.' : 'Export again when you are online.';
+  throw new Error(`The export lacks ${lacking.length} of ${wanted.length} files in full size, such as from ${names}. ${advice}`);
 }
 
 /**
  * @param {Group} group
  * @param {Attachment[]} wanted
- * @returns {Promise<Blob[]>} A JSON property for each file that could be read.
+ * @returns {Promise<(Blob | null)[]>} A JSON property for each file, or null if it cannot be read.
  */
-async function readFiles({ hhs }, wanted) {
+async function readFiles({ hhs, isOnline }, wanted) {
   /** @param {Attachment} file */
   async function read(file) {
+    if (!isOnline && (await hhs.attachment(file)).here < file.size) return null;   // the library would wait for it
     const url = await toDataUrl(await hhs.blob(file));
     return new Blob([`    ${JSON.stringify(file.attachment)}: ${JSON.stringify(url)}`]);
   }
@@ -42,7 +53,7 @@ async function readFiles({ hhs }, wanted) {
   for (let at = 0; at < wanted.length; at += FilesAtOnce) {
     files.push(...await Promise.all(wanted.slice(at, at + FilesAtOnce).map(file => read(file).catch(() => null))));
   }
-  return files.filter(file => file !== null);
+  return files;
 }
 
 /**

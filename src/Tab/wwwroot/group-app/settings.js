@@ -29,10 +29,11 @@ export function settings(group, app) {
     h('article', { 'data-key': 'data' },
       h('h2', {}, 'Your data'),
       storageHint(),
-      h('p.hint', {}, 'An export has all of the group’s items, and is not encrypted.'),
+      h('p.hint', {}, 'An export has all of the group’s items, and is not encrypted. Only “Export with files” has the photos.'),
+      h('p.hint', {}, 'A photo in full size may be only on the server, and with the member who added it. So export with files now and then.'),
       h('div.actions', {},
         button('Export', () => exportGroup(group, app.name, { withFiles: false })),
-        group.isOnline && button('Export with files', () => exportGroup(group, app.name, { withFiles: true })),
+        button('Export with files', () => exportGroup(group, app.name, { withFiles: true })),
         button('Sign out', () => signOut(group, app), Danger))));
 }
 
