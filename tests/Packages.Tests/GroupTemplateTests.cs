@@ -77,10 +77,10 @@ public sealed class GroupTemplateTests(Packed packed, SharedChromium chromium)
 
     private void AddRoom()
     {
-        const string Screens = "screens: { Forum: forum, Room: room }";
+        const string Screens = "screens: { Forum: forum, Agenda: agenda, Room: room }";
         Assert.Contains(Screens, Read(Manual), StringComparison.Ordinal);
         Replace(Rules, "\"maps\": {", "\"maps\": {" + Checkout.Samples(Manual, "json").Single());
-        Replace(Screen, "screens: { Forum: forum }", Screens);
+        Replace(Screen, "screens: { Forum: forum, Agenda: agenda }", Screens);
         File.AppendAllText(At(Screen), Checkout.Samples(Manual, "js").Single());
     }
 

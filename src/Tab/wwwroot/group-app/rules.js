@@ -40,6 +40,7 @@ function adoptionNotice(group, newRules) {
   const adopt = () => confirmIfPermanent(newRules) && group.space.setRules(newRules);
   return notice(title,
     h('p', {}, 'They apply once you adopt them for the group.'),
+    group.status.format < 2 && h('p.hint', {}, 'If they need the new format, first update the group’s format under Settings.'),
     folded('Show the differences', h('pre', {}, differences(group.rules, newRules).join('\n\n'))),
     h('div.actions', {}, button('Adopt these rules', adopt, 'button'), postpone));
 }

@@ -1,5 +1,5 @@
 // Your screens. Each is drawn again after every change. The manual lists the calls in docs/reference/group-app.md.
-import { field, folded, form, h, start, text } from '../group-app.js';
+import { field, folded, form, h, itemHistory, moveButtons, sharedText, start, text } from '../group-app.js';
 
 /** @import { Group } from '../group-app.js' */
 /** @typedef {{ by: string, at: number, text: string }} Post */
@@ -7,8 +7,8 @@ import { field, folded, form, h, start, text } from '../group-app.js';
 start({
   name: 'group',   // the browser's store: with a new name, every device starts empty
   about: 'Only members can read it, and it works offline.',
-  screens: { Forum: forum },
-  news: { Forum: 'Posts' },   // the tab counts this map's new items, and the lists mark them
+  screens: { Forum: forum, Agenda: agenda },
+  news: { Forum: 'Posts', Agenda: 'Agenda' },   // each tab counts the new items of its map, and its lists mark them
 });
 
 /** @param {Group} group */
@@ -44,4 +44,14 @@ function postForm(group, label, replyTo) {
   return form(label,
     values => group.map('Posts').add({ by: group.me, at: Date.now(), text: values.text, replyTo }),
     field('textarea', 'text', 'Your text'));
+}
+
+/** @param {Group} group */
+function agenda(group) {
+  const add = (/** @type {string} */ title) => group.map('Agenda').add({ by: group.me, at: Date.now(), title, notes: '' });
+  return h('section', {},
+    group.canWrite && form('Add', values => add(values.title), field('input', 'title', 'A topic for the next meeting')),
+    group.list('Agenda', { orderBy: 'place', search: ['title', 'notes'] }, (topic, key) => h('article', {},
+      h('h2', {}, topic.title), sharedText(group, 'Agenda', key, 'notes', 'Notes, which all can type in'),
+      h('div.actions', {}, moveButtons(group, 'Agenda', key, topic), itemHistory(group, 'Agenda', key), group.action('Remove', [['Agenda', 'delete', key]])))));
 }

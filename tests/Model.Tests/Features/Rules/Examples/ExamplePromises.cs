@@ -57,6 +57,7 @@ internal sealed class ExamplePromises(Action<string> broken)
         switch (change.Map)
         {
             case "Accounts": break;
+            case "Agenda" when change.IsEdit: Require(change.KeepsAllBut("notes", "place"), "a topic keeps its author and title"); break;
             case "Ballots": CheckBallot(change); break;
             case "Bookings": CheckBooking(change); break;
             case "Events": CheckEvent(change); break;
@@ -223,6 +224,8 @@ internal sealed class ExamplePromises(Action<string> broken)
 
         public bool IsByModerator => IsByManager || Old["Moderators"][Person] is not null;
 
-        public bool KeepsAllBut(string property) => Before!.Without(property).Equals(After!.Without(property));
+        public bool KeepsAllBut(params string[] properties) => Without(Before!, properties).Equals(Without(After!, properties));
+
+        private static Literal.Map Without(Literal.Map item, string[] properties) => properties.Aggregate(item, (rest, name) => rest.Without(name));
     }
 }

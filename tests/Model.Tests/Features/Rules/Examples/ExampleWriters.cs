@@ -129,7 +129,8 @@ internal sealed class ExampleWriters(Random random, RuleBook[] texts)
         "bool" => Pick(true, false),
         "list" => Pick(new Literal.Array("yes", "no"), new Literal.Array("no", "yes")),
         "map" => Literal.Map.Empty,
-        "string" => Person(),
+        "order" => Pick("a", "b"),
+        "string" or "text" => Person(),
         "time" => RuleTimes.ToStored(1000 * Time()),
         _ => Pick(-1, 0, 1, 2, 120),
     };
