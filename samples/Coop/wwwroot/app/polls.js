@@ -1,19 +1,22 @@
 import { field, folded, form, h } from '../group-app.js';
 
 /** @import { Group } from '../group-app.js' */
-/** @typedef {{ by: string, at: number, question: string, options: string[], isOpen: boolean }} Poll */
+/** @typedef {{ by: string, at: number, question: string, options: string[], isOpen: boolean, closes?: string }} Poll */
 
 /** @param {Group} group */
 export async function polls(group) {
   /** @param {Record<string, string>} values */
-  function ask({ question, answers }) {
+  function ask({ question, answers, closes }) {
     const options = [...new Set(answers.split('\n').map(line => line.trim()).filter(Boolean))];
-    return group.map('Polls').add({ by: group.me, at: Date.now(), question, options, isOpen: true });
+    return group.map('Polls').add({ by: group.me, at: Date.now(), question, options, isOpen: true, closes: closes ? new Date(closes) : null });
   }
 
+  const hasDeadlines = 'closes' in group.declared('Polls', { closes: null });
   return h('section', {},
-    group.canWrite && h('article', {}, folded('New poll',
-      form('Ask', ask, field('input', 'question', 'Your question'), field('textarea', 'answers', 'One answer in each line', { rows: 3 })))),
+    group.canWrite && h('article', {}, folded('New poll', form('Ask', ask,
+      field('input', 'question', 'Your question'),
+      field('textarea', 'answers', 'One answer in each line', { rows: 3 }),
+      hasDeadlines && field('input', 'closes', 'A deadline, if you want one', { type: 'datetime-local', required: false })))),
     group.latest('Polls', { search: ['question'] }, (poll, key) => card(group, key, poll), 'No polls yet.'));
 }
 
@@ -26,7 +29,9 @@ async function card(group, key, poll) {
   const cast = await group.map('Votes').find({ where: { poll: key } });
   const votes = new Map([...cast].filter(([, vote]) => isFor(poll, vote)));
   const myKey = `${key}:${group.me}`;   // the rules allow no other key, so a second vote replaces the first
-  const refusal = group.canWrite && poll.isOpen && await group.space.whyRefused({ do: [['Votes', 'put', myKey, { poll: key, option: 0 }]] });
+  const closes = poll.closes ? new Date(poll.closes) : null;
+  const isOpen = poll.isOpen && (closes === null || closes > new Date());
+  const refusal = group.canWrite && isOpen && await group.space.whyRefused({ do: [['Votes', 'put', myKey, { poll: key, option: 0 }]] });
 
   /**
    * @param {string} text
@@ -46,9 +51,10 @@ async function card(group, key, poll) {
     group.byline('Polls', key, poll),
     h('h2', {}, poll.question),
     poll.options.map(answer),
+    isOpen && closes && h('p.hint', {}, `A vote counts if the server has it by ${closes.toLocaleString([], { dateStyle: 'medium', timeStyle: 'short' })}.`),
     refusal && h('p.hint', {}, refusal, !await group.map('Accounts').get(group.me) && [' Managers do that under ', h('a', { href: '#time' }, 'Time'), '.']),
     h('div.actions', {},
-      poll.isOpen ? group.action('Close the poll', [['Polls', 'update', key, { isOpen: false }]], 'button.danger') : h('small', {}, 'This poll is closed.'),
+      isOpen ? group.action('Close the poll', [['Polls', 'update', key, { isOpen: false }]], 'button.danger') : h('small', {}, 'This poll is closed.'),
       group.action('Remove', [['Polls', 'delete', key]])));
 }
 
