@@ -38,9 +38,9 @@ export const replacedEntries = new Set();
 export const sendingIds = new Set();
 
 const otherTabs = new BroadcastChannel('hhs-drafts');
-otherTabs.onmessage = ({ data: { id, draft } }) => {
-  for (const form of formsWith(id)) show(form, draft);
-};
+otherTabs.addEventListener('message', ({ data }) => {
+  for (const form of formsWith(data.id)) show(form, data.draft);
+});
 
 /**
  * Call it after each input.
@@ -212,7 +212,7 @@ function store(form, draft) {
   markFold(form, draft);
 }
 
-/** @type {(form: HTMLFormElement, draft: Draft) => void} A closed fold would hide the draft. */
+/** @type {(form: HTMLFormElement, draft: Draft) => unknown} A closed fold would hide the draft. */
 const markFold = (form, draft) => form.closest('details')?.toggleAttribute('data-has-draft', hasEntries(draft));
 
 /**

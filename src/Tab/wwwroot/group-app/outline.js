@@ -6,8 +6,8 @@
 const Tags = new Set(('a abbr article aside b blockquote br button caption code col colgroup dd del details div dl dt em fieldset figcaption figure footer form '
   + 'h1 h2 h3 h4 h5 h6 header hr i input ins label legend li main mark meter nav ol optgroup option p pre progress s section select small span strong sub '
   + 'summary sup table tbody td textarea tfoot th thead time tr u ul').split(' '));
-const Attributes = new Set(('accept autocomplete checked class colspan data-drafts data-key data-list dir disabled hidden href inputmode label lang max '
-  + 'maxlength min minlength multiple name pattern placeholder rel required role rows rowspan selected step style target title type value').split(' '));
+const Attributes = new Set(('accept autocomplete checked class colspan data-drafts data-key data-list dir disabled hidden href inputmode label lang '
+  + 'max maxlength min minlength multiple name pattern placeholder rel required role rows rowspan selected step style target title type value').split(' '));
 
 /** Passing states, secrets, and buttons that do not send a form. */
 const Unstored = '[data-unstored], .final, .notice, .phrase, [readonly], [type=password], [type=hidden], [type=button], button:not(form button)';
