@@ -35,6 +35,9 @@ internal interface ISyncReplica
     /// <summary>Whether the object is an attachment. Each entry of an attachment can take seconds on a slow connection.</summary>
     internal bool IsAttachment => false;
 
+    /// <summary>Whether the object has access rules that this node cannot read. Its entries then go only to peers that the operator has allowed.</summary>
+    internal bool NeedsAllowList => false;
+
     /// <summary>The ascending indices of the entries whose payloads are hashed as RFC 8785 canonical JSON. Packed entries mark those.</summary>
     internal ReadOnlySpan<int> Respelled => default;
 

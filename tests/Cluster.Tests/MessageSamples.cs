@@ -30,7 +30,7 @@ internal static class MessageSamples
         new Join(Id, 9, new("session-1"), new KeyId(Other), PeerKind.Original),
         new Join(Id, 9, new("session-1"), new KeyId(Other), PeerKind.Native) { IsLogin = true, PeerHeads = Model.Dag.Position.Of(Id, Other) },
         new Join(Id, 9, new("session-1"), new KeyId(Other), PeerKind.Native) { SentHeads = Model.Dag.Position.Of(Id) },
-        new Join(Id, 9, new("session-1"), new KeyId(Other), PeerKind.Native) { TakesEntries = true },
+        new Join(Id, 9, new("session-1"), new KeyId(Other), PeerKind.Native) { TakesEntries = true, IsAllowed = true },
         new Joined(Id, 9), new Leave(Id, 9), new Parted(-1),
         SettingsChanged.Instance,
         new ToSessions([new(9, 10)], [new(new byte[] { 0, 255 }, [new(9, 1, 2), new(1L << 40, 300, 1)]), new(Array.Empty<byte>(), [new(9, 2, 2)])]),

@@ -25,6 +25,7 @@ internal sealed class TopicPeers(string topic)
             TakesEntries = joined.TakesEntries,
             TakesParts = joined.Kind == PeerKind.Native,
             IsRelay = joined.IsRelay,
+            IsAllowed = joined.IsAllowed || joined.IsLogin,
             KeyId = joined.KeyId,
             Role = joined.IsLogin ? PeerRole.Device : PeerRole.Mesh,
             Heads = joined.IsLogin ? joined.PeerHeads : null,

@@ -213,6 +213,9 @@ public static class MeshProtocol
 
     internal sealed record TopicJoined(string Topic, PeerId Peer, KeyId KeyId)
     {
+        /// <summary>True if the peer runs the TypeScript version.</summary>
+        public bool IsOriginal { get; init; }
+
         /// <summary>The address at which this node dialled the peer. Null for an inbound connection.</summary>
         public string? Dialled { get; init; }
 
@@ -258,6 +261,9 @@ public static class MeshProtocol
 
         /// <summary>Whether the peer's hello has the rank of a relay.</summary>
         public bool IsRelay { get; init; }
+
+        /// <summary>Whether an allow list names the peer, or the operator of a relay has chosen to serve everybody.</summary>
+        public bool IsAllowed { get; init; }
 
         /// <summary>Whether the peer is a device that has logged in to the app.</summary>
         public bool IsLogin { get; init; }

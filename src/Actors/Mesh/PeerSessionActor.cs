@@ -384,6 +384,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         {
             TakesEntries = abilities.TakesEntries,
             IsRelay = abilities.Rank == CopyRank.Relay,
+            IsAllowed = carried.Policy.Keys is not null || _setup.Relay?.ServesAll == true,
             IsLogin = IsLogin,
             PeerHeads = joined?.PeerHeads,
             SentHeads = joined?.SentHeads,
@@ -394,6 +395,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     private MeshProtocol.TopicJoined CreateTopicJoined(string topic) => new(topic, _peerId, _session.Remote!.KeyId)
     {
         Dialled = _setup.Dialled?.Endpoint.OriginalString, IsThroughDoor = _setup.IsRelayed, TakesIntroductions = _session.Abilities.TakesIntroductions,
+        IsOriginal = !_session.IsNative,
     };
 
     private void Leave(string topic, IActorRef? next = null)

@@ -11,5 +11,8 @@ namespace Hhs.Actors;
 /// <param name="Stopped">The topics of hosted objects that have exceeded a quota, or are not admitted. The relay writes them, and sessions read them.</param>
 internal sealed record RelayAccess(IActorRef Actor, ImmutableHashSet<KeyId>? Allowed, ConcurrentDictionary<string, RelayLimit> Stopped)
 {
+    /// <inheritdoc cref="Hhs.Actors.Relay.RelaySettings.ServeAll"/>
+    public bool ServesAll { get; init; }
+
     public bool Admits(KeyId key) => Allowed is null || Allowed.Contains(key);
 }

@@ -11,7 +11,7 @@ internal sealed record NodeCompatibility(string KeyId, string Store, int Shards,
 {
     /// <summary>Increase this version with every change to the messages between nodes that an older node cannot read.</summary>
     /// <remarks>Releases with the same version run in one cluster, so it upgrades node by node. Another version needs a stop of all nodes.</remarks>
-    public const int MessagesVersion = 11;
+    public const int MessagesVersion = 12;
 
     /// <summary>The role of the members that hold objects, or null for all members.</summary>
     public string? Role { get; init; }

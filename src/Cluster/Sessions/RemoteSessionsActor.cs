@@ -122,7 +122,7 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         var peer = route.Peer;
         var join = new Join(route.Topic, route.Number, peer.Peer, peer.KeyId, peer.Kind)
         {
-            TakesEntries = peer.TakesEntries, IsLogin = peer.IsLogin, PeerHeads = peer.PeerHeads, SentHeads = peer.SentHeads,
+            TakesEntries = peer.TakesEntries, IsAllowed = peer.IsAllowed, IsLogin = peer.IsLogin, PeerHeads = peer.PeerHeads, SentHeads = peer.SentHeads,
         };
         _region.Tell(new ToEntity(route.Topic, join));
     }

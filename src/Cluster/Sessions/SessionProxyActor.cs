@@ -116,7 +116,7 @@ internal sealed class SessionProxyActor : ReceiveActor, IWithTimers
         if (next is null) return;
         next.Tell(new MeshProtocol.PeerJoined(name, _self, _peer.KeyId, _peer.Kind, Self, before, _outbox)
         {
-            TakesEntries = _peer.TakesEntries, IsLogin = _peer.IsLogin,
+            TakesEntries = _peer.TakesEntries, IsAllowed = _peer.IsAllowed, IsLogin = _peer.IsLogin,
             PeerHeads = subscription.Request?.PeerHeads, SentHeads = subscription.Request?.SentHeads,
         }, Self);
         subscription.Request = null;

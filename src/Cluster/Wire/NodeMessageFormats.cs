@@ -24,11 +24,12 @@ internal static class NodeMessageFormats
             (m, to) =>
             {
                 to.Put(m.Topic); to.Write(m.Route); to.Write(m.Peer.Text); to.Put(m.KeyId.Hash); to.Write((byte)m.Kind);
-                to.Write(m.TakesEntries); to.Write(m.IsLogin); to.PutHeads(m.PeerHeads); to.PutHeads(m.SentHeads);
+                to.Write(m.TakesEntries); to.Write(m.IsAllowed); to.Write(m.IsLogin); to.PutHeads(m.PeerHeads); to.PutHeads(m.SentHeads);
             },
             from => new(from.ReadHash(), from.ReadInt64(), new(from.ReadString()), new KeyId(from.ReadHash()), from.ToEnum<PeerKind>(from.ReadByte()))
             {
-                TakesEntries = from.ReadBoolean(), IsLogin = from.ReadBoolean(), PeerHeads = from.ReadHeads(), SentHeads = from.ReadHeads(),
+                TakesEntries = from.ReadBoolean(), IsAllowed = from.ReadBoolean(), IsLogin = from.ReadBoolean(),
+                PeerHeads = from.ReadHeads(), SentHeads = from.ReadHeads(),
             }),
         Of<Joined>("joined-1", (m, to) => { to.Put(m.Topic); to.Write(m.Route); }, from => new(from.ReadHash(), from.ReadInt64())),
         Of<Leave>("leave-1", (m, to) => { to.Put(m.Topic); to.Write(m.Route); }, from => new(from.ReadHash(), from.ReadInt64())),

@@ -41,6 +41,9 @@ internal sealed record Join(ContentHash Topic, long Route, PeerId Peer, KeyId Ke
     /// <summary>True if the peer reads packed entries.</summary>
     public bool TakesEntries { get; init; }
 
+    /// <inheritdoc cref="Actors.Mesh.MeshProtocol.PeerJoined.IsAllowed"/>
+    public bool IsAllowed { get; init; }
+
     /// <summary>True if the peer is a device that has logged in to the app.</summary>
     public bool IsLogin { get; init; }
 

@@ -51,6 +51,8 @@ internal sealed class SyncedLog(ISyncReplica stored) : ISyncReplica
 
     bool ISyncReplica.IsAttachment => Entries.IsAttachment;
 
+    bool ISyncReplica.NeedsAllowList => Entries.NeedsAllowList;
+
     ReadOnlySpan<int> ISyncReplica.Respelled => Entries.Respelled;
 
     ContentHash ISyncReplica.HashAt(int index) => Entries.HashAt(index);

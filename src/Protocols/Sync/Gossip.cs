@@ -266,7 +266,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
 
     private bool TryPush(SyncPeer peer, Position target)
     {
-        if (_pusher.MessageFor(peer, target) is not { } message) return false;
+        if (!context.MayServe(peer) || _pusher.MessageFor(peer, target) is not { } message) return false;
         peer.SentHeads = target;
         RecordAnnouncement(peer, target);
         context.SendBytes(peer, message);
@@ -398,7 +398,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     public void WithdrawFromIncompatible(SyncPeer peer)
     {
         var tips = FrontierKnownTo(peer, context.Replica.Id);
-        if (!peer.TakesEntries)
+        if (!peer.TakesEntries || !context.MayServe(peer))
         {
             SendFrontier(peer, tips);
             return;
@@ -434,6 +434,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
 
     private Position FrontierFor(SyncPeer peer)
     {
+        // A peer that is not served hears only which of its own heads have arrived.
+        if (!context.MayServe(peer)) return peer.Announced is { } own && own.All(context.Replica.Contains) ? own : FrontierKnownTo(peer, context.Replica.Id);
         // A partial copy gets no stages. It downloads no history, and would take the old heads of a stage for entries that it lacks.
         if (IsSilent(peer) || peer.PartRequests.IsFollowing) return peer.Stage.FullFrontier(context.Replica);
         if (peer.Recovery.Step is not (RecoveryStep.Withdrawn or RecoveryStep.Resting))

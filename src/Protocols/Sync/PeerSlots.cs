@@ -66,7 +66,7 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
         Deactivate(idle);
         _waiting[idle.Id] = new(idle.Id, idle.Kind, context.Now)
         {
-            TakesEntries = idle.TakesEntries, KeyId = idle.KeyId,
+            TakesEntries = idle.TakesEntries, KeyId = idle.KeyId, IsAllowed = idle.IsAllowed,
             IsPart = idle.HasPartialCopy, IsFollowing = idle.PartRequests.IsFollowing, Reputation = idle.Reputation, IsRelay = idle.IsRelay,
         };
         Activate(joined);
@@ -97,7 +97,7 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
         {
             JoinedAt = context.Now, UsefulAt = context.Now, KeyId = joined.KeyId, Reputation = joined.Reputation
                 ?? new(context.Now, WastedWork: _savedBudgets.Restore(joined.KeyId)),
-            HasPartialCopy = joined.IsPart, Role = RoleOf(joined), IsRelay = joined.IsRelay,
+            HasPartialCopy = joined.IsPart, Role = RoleOf(joined), IsRelay = joined.IsRelay, IsAllowed = joined.IsAllowed,
         };
         context.Peers.Add(peer.Id, peer);
         if (peer.Role == PeerRole.Mesh) context.MeshPeers.Add(peer.Id, peer);

@@ -9,6 +9,7 @@ namespace Hhs.Protocols;
 internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, SyncSettings settings) : MachineContext(random, settings)
 {
     private readonly IncompatiblePeers _incompatible = new();
+    private bool _hasReportedRefusal;
 
     public ISyncReplica Replica { get; } = replica;
 
@@ -80,6 +81,19 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
         peer.IsIncompatible = true;
         string detail = $"object {Replica.Id.Short} is not synced with it: {why.Detail}; both sides have to follow the same version";
         Emit(new SyncEffect.Misbehaved(peer.Id, new(why.Code, detail), 0));
+    }
+
+    /// <summary>Returns whether the peer may get the object's entries. A peer that may not can still deliver some.</summary>
+    public bool MayServe(SyncPeer peer) => peer.IsAllowed || !Replica.NeedsAllowList;
+
+    /// <summary>Returns true if a request of the peer must stay unanswered. Only the first refusal is reported, because keys cost nothing.</summary>
+    public bool RefusesRequestOf(SyncPeer peer)
+    {
+        if (MayServe(peer)) return false;
+        string detail = $"it is part of an Rdb database, and is not sent to {peer.KeyId} without an allow list: see docs/operations/rhost.md";
+        if (!_hasReportedRefusal) Emit(new SyncEffect.Issue(new(RejectCode.Declined, detail)));
+        _hasReportedRefusal = true;
+        return true;
     }
 
     public bool IsBlocked(SyncPeer peer) => peer.IsIncompatible || peer.PenaltyPoints >= Settings.ChargeMax;

@@ -58,6 +58,9 @@ internal closed record SyncInput(TimeSpan Now)
         /// <summary>Whether the peer's hello has the rank of a relay.</summary>
         internal bool IsRelay { get; init; }
 
+        /// <summary>Whether the operator has allowed the peer explicitly. See <see cref="ISyncReplica.NeedsAllowList"/>.</summary>
+        internal bool IsAllowed { get; init; }
+
         /// <summary>Whether the connection has a login, and which side the peer is.</summary>
         internal PeerRole Role { get; init; }
 

@@ -24,6 +24,9 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
 
     public bool IsRelay { get; init; }
 
+    /// <inheritdoc cref="SyncInput.PeerJoined.IsAllowed"/>
+    public bool IsAllowed { get; init; }
+
     public TimeSpan JoinedAt { get; init; }
 
     /// <summary>

@@ -529,6 +529,7 @@ internal sealed class TopicSync
         }
         if (peer.Kind == PeerKind.Native && PartMessage.IsPartMessage(input.Message.Span))
         {
+            if (_context.RefusesRequestOf(peer)) return;
             LastActive = input.Now;
             if (_parts.Receive(peer, input.Message) is var (error, points)) Penalize(peer, error, points);
             return;
@@ -538,6 +539,7 @@ internal sealed class TopicSync
             Penalize(peer, why, Penalties.Malformed);
             return;
         }
+        if (message is SyncMessage.HeaderRequest or SyncMessage.InitRequest or SyncMessage.PayloadRequest && _context.RefusesRequestOf(peer)) return;
         bool isActivity = message is not (SyncMessage.NewFrontier or SyncMessage.Prune or SyncMessage.SameFrontier or SyncMessage.Unknown);
         if (isActivity) LastActive = input.Now;
         switch (message)

@@ -28,7 +28,7 @@ internal static class ObjectSettingsCleanup
     /// </summary>
     public static void DeleteAfterEntries(IJournal journal, ContentHash id) => Delete(journal, id,
         StoreKeys.JoinedBy, StoreKeys.Link, StoreKeys.LinkRefused, StoreKeys.LinkRefusalReported, StoreKeys.MissedRole,
-        StoreKeys.ReportedRollbacks, StoreKeys.Unshared,
+        StoreKeys.ReportedRollbacks, StoreKeys.Unshared, StoreKeys.RelayDatabase,
         StoreKeys.Invited, StoreKeys.MetPeers, StoreKeys.AppliedAtOnce, StoreKeys.GroupFounded, StoreKeys.OwnPin, StoreKeys.ReceivedPin,
         StoreKeys.Original, StoreKeys.AttachmentPieces, StoreKeys.AppliedDevices, StoreKeys.UpkeepDone, StoreKeys.UpgradeDraft, StoreKeys.Audience);
 

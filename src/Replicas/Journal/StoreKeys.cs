@@ -243,6 +243,9 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by the id of an object that a members-only relay has admitted. After an upgrade, it holds the other object's id.</summary>
     public const string RelayAdmitted = "relay-admitted/";
 
+    /// <summary>Key prefix, followed by a hosted Rdb database's id. The setting holds the ids of its other objects.</summary>
+    public const string RelayDatabase = "relay-database/";
+
     /// <summary>The setting marks a relay that was members-only when it last ran.</summary>
     public const string RelayMembersOnly = "relay-members-only";
 

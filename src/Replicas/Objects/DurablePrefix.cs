@@ -40,6 +40,8 @@ internal sealed class DurablePrefix(Replica replica, PayloadStore payloads) : IS
     /// <inheritdoc/>
     public bool IsAttachment => _count > 0 && replica.Object is AttachmentObject;
 
+    public bool NeedsAllowList => replica.Object is OpaqueObject opaque && RdbTypes.Contains(opaque.TypeId);
+
     /// <summary>True if the object is a group, and its create entry is durable.</summary>
     public bool IsGroup => _count > 0 && replica.Object is GroupObject;
 

@@ -38,7 +38,7 @@ internal sealed class NodeRelay(NodeContext node)
             discovery.Tell(new DiscoveryActor.SetMode(record.Id, setup.Apply(record.Id, RelayActor.ModeOf(record, settings.Relay))));
         }
         Actor = node.Actor.StartActor(RelayDeskActor.Props(setup), "relay");
-        node.Mesh.Tell(new MeshProtocol.SetRelay(new(Actor, RelayActor.Allowed(settings.Relay), setup.Stopped)));
+        node.Mesh.Tell(new MeshProtocol.SetRelay(new(Actor, RelayActor.Allowed(settings.Relay), setup.Stopped) { ServesAll = settings.Relay.ServeAll }));
     }
 
     public void OnObjectsStarted()

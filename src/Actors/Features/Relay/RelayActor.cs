@@ -22,7 +22,7 @@ namespace Hhs.Actors;
 /// On each node, a <see cref="RelayDeskActor"/> connects it to that node's sessions and peer discovery.</para>
 /// <para>A request counts toward the quotas immediately, and then waits in a queue until the object is fetched from the requesting peer,
 /// its owner. The owner is saved before the object, so that every stored object has an owner.
-/// The relay does not search for peers of hosted objects: peers find the relay.</para>
+/// Peers find the relay. It searches only for the hosts of an Rdb database: see <see cref="HostedDatabases"/>.</para>
 /// <para>An object may be dropped when it has not been used for the retention period, which counts only the time in which the relay runs.
 /// A home object is retained longer while there is free space.
 /// The reason is that it falls out of use when the user loses all devices, which is exactly when recovery needs it.</para>

@@ -23,6 +23,7 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
     private readonly RelaySetup _setup;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<ContentHash, TopicMode> _hosted;
+    private readonly HostedDatabases _databases;
     private readonly Dictionary<ContentHash, Dictionary<PeerId, IActorRef>> _users = [];
     private readonly Dictionary<(ContentHash Id, KeyId Key), PendingHostRequest> _pendingRequests = [];
     private readonly HashSet<IActorRef> _listRequesters = [];   // The actors that wait for the list of hosted objects.
@@ -42,6 +43,8 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         _setup = setup;
         _hosted = setup.Hosted.ToDictionary(o => o.Id, o => RelayActor.ModeOf(o, setup.Settings));
         foreach (var (id, mode) in _hosted) setup.Apply(id, mode);
+        _databases = new(setup.Journal);
+        foreach (var root in _hosted.Keys.Where(_databases.IsRoot)) ApplyMode(root);
         Receive<RelayProtocol.Begin>(begin =>
         {
             _relayProxy = setup.Singletons.Start(Context, "relay", RelayActor.Props(setup, begin.Objects));
@@ -66,8 +69,16 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
             foreach (var requester in _listRequesters) requester.Tell(hosted);
             _listRequesters.Clear();
         });
-        Receive<MeshProtocol.TopicJoined>(joined => OnUsers(joined.Topic, joined.Peer, Sender));
-        Receive<MeshProtocol.TopicLeft>(left => OnUsers(left.Topic, left.Peer, null));
+        Receive<MeshProtocol.TopicJoined>(joined =>
+        {
+            OnUsers(joined.Topic, joined.Peer, Sender);
+            _databases.OnJoined(joined, Sender);
+        });
+        Receive<MeshProtocol.TopicLeft>(left =>
+        {
+            OnUsers(left.Topic, left.Peer, null);
+            _databases.OnLeft(left);
+        });
         Receive<JournalProtocol.ObjectGrew>(grew =>
             { if (_hosted.ContainsKey(grew.ObjectId)) _relay?.Tell(new RelayDeskProtocol.Grew(grew.ObjectId, grew.Bytes)); });
         Receive<RelayDeskProtocol.Welcome>(OnWelcome);
@@ -188,10 +199,17 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
     {
         bool isNew = !_hosted.ContainsKey(id);
         _hosted[id] = mode;
-        var topicMode = _setup.Apply(id, mode);
         if (isNew && RelayActor.PolicyOf(id, _setup.Journal, _setup.Settings) is { } policy) _setup.Mesh.Tell(policy);
-        _setup.Discovery.Tell(new DiscoveryActor.SetMode(id, topicMode));
+        ApplyMode(id);
         if (isNew && _users.TryGetValue(id, out var users)) _relay?.Tell(new RelayDeskProtocol.Users([(id, users.Count)], IsAll: false));
+    }
+
+    // The hosts of a database do not dial again after the relay has restarted. So the relay looks them up, and dials.
+    private void ApplyMode(ContentHash id)
+    {
+        if (!_hosted.TryGetValue(id, out var hostedMode)) return;
+        var mode = _setup.Apply(id, hostedMode);
+        _setup.Discovery.Tell(new DiscoveryActor.SetMode(id, mode == TopicMode.Passive && _databases.IsRoot(id) ? TopicMode.Active : mode));
     }
 
     private void Release(ContentHash id)
@@ -219,6 +237,8 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         if (now - _usersReportedAt >= UsersReportInterval) ReportAllUsers();
         foreach (var ((id, key), pending) in _pendingRequests) if (now - pending.At >= RequestRetryDelay) SendRequest(id, key, pending);
         if (_listRequesters.Count > 0) _relay?.Tell(RelayProtocol.GetHosted.Instance);   // The request or its answer may be lost.
+        _databases.OnTick();
+        while (_databases.Found.TryDequeue(out var root)) ApplyMode(root);
     }
 
     public static readonly TimeSpan HelloInterval = TimeSpan.FromSeconds(1);

@@ -22,7 +22,10 @@ internal static class RelayCommand
             DefaultValueFactory = _ => [],
             AllowMultipleArgumentsPerToken = true,
         };
-        var serveAll = new Option<bool>("--serve-all") { Description = "With --allow: still let anybody download an object whose id they know" };
+        var serveAll = new Option<bool>("--serve-all")
+        {
+            Description = "Let anybody download an object whose id they know, even with --allow, and even an Rdb database",
+        };
         var objects = Options.Number("--objects-max", "N", "Maximum number of objects in total", "10000", 1, int.MaxValue);
         var objectsPerKey = Options.Number("--objects-per-key-max", "N", "Maximum number of objects for one key", "1000", 1, int.MaxValue);
         var bytes = new Option<string?>("--bytes-max") { Description = "Maximum size in total, such as 10GiB", HelpName = "SIZE" };

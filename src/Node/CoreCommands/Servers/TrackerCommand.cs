@@ -18,13 +18,15 @@ internal static class TrackerCommand
     {
         var listen = Options.Repeated("--listen", "ws://HOST:PORT",
             "Address to accept connections on, such as ws://127.0.0.1:4433, wss:// or tcp://; port 0 takes a free one; repeat for more");
+        var relay = Options.Repeated("--relay", "KEYID@ws://HOST:PORT",
+            "A relay to name in every answer, so that peers upload their objects to it; repeat for each node of a cluster");
         var announcements = new Option<int?>("--max-announcements") { Description = "Maximum number of announcements in total", HelpName = "N" };
         var peers = new Option<int?>("--max-peers") { Description = "Maximum number of peers for one topic", HelpName = "N" };
         var connections = new Option<int?>("--max-connections") { Description = "Maximum number of connections at once", HelpName = "N" };
         var health = HealthOption.Make();
         var command = new Command("tracker", "Run a tracker, at which the peers of an object find each other, until Ctrl-C")
         {
-            listen, announcements, peers, connections, health,
+            listen, relay, announcements, peers, connections, health,
         };
         var tls = new TlsOptions(command, listens: true, dials: false);
         command.SetAction((parsed, cancel) =>
@@ -42,9 +44,20 @@ internal static class TrackerCommand
                     PeersPerTopicMax = ReadPositive(parsed, peers, settings.Registry.PeersPerTopicMax),
                 },
             };
-            return RunAsync(context, settings, tls.ApplyTo(context.Settings, parsed).Tls, addresses, parsed.GetValue(health), cancel);
+            var relays = ParseRelays(parsed.GetValue(relay)!);
+            return RunAsync(context, settings, tls.ApplyTo(context.Settings, parsed).Tls, addresses, relays, parsed.GetValue(health), cancel);
         });
         return command;
+    }
+
+    private static TrackerPeer[] ParseRelays(string[] texts)
+    {
+        if (texts.Length > TrackerLimits.AddressesMax) throw CommandException.BadInput($"give --relay at most {TrackerLimits.AddressesMax} times");
+        var byKey = Peers.Parse(texts).GroupBy(relay => new KeyId(relay.KeyId), relay => relay.Endpoint.OriginalString.TrimEnd('/'));
+        TrackerPeer[] relays = [.. byKey.Select(addresses => new TrackerPeer(addresses.Key, [.. addresses]))];
+        if (relays.SelectMany(relay => relay.Addresses).FirstOrDefault(address => !DialAddress.IsValid(address)) is { } invalid)
+            throw CommandException.BadInput($"--relay: peers cannot dial '{invalid}'");
+        return relays;
     }
 
     private static int ReadPositive(ParseResult parsed, Option<int?> option, int fallback) => parsed.GetValue(option) switch
@@ -55,7 +68,8 @@ internal static class TrackerCommand
     };
 
     private static async Task<int> RunAsync(
-        CommandContext context, TrackerServerSettings settings, TlsSettings tls, Uri[] listen, IPEndPoint? healthAddress, CancellationToken cancel)
+        CommandContext context, TrackerServerSettings settings, TlsSettings tls, Uri[] listen, TrackerPeer[] relays, IPEndPoint? healthAddress,
+        CancellationToken cancel)
     {
         using var metrics = healthAddress is null ? null : new PrometheusMetrics();
         using var exporter = TelemetryExporter.Start();
@@ -71,7 +85,7 @@ internal static class TrackerCommand
                 [new WebSocketTransport(limits) { Warn = Warn }, new WebSocketTransport(limits, tls) { Warn = Warn }, new TcpTransport(limits)];
             var tracker = system.ActorOf(TrackerActor.Props(new(
                 HandshakeSettings.For(identity, context.Settings.RefuseOriginal), SystemRandom.Instance,
-                transports.ToDictionary(t => t.Scheme), listen, context.DataDirectory, settings, TimeProvider.System)), "tracker");
+                transports.ToDictionary(t => t.Scheme), listen, context.DataDirectory, settings, TimeProvider.System) { Relays = relays }), "tracker");
             object answer = await tracker.Ask(TrackerProtocol.GetReady.Instance, cancel);
             if (answer is Status.Failure failure) throw failure.Cause;
             await using var health = healthAddress is null ? null : await HealthEndpoint.StartAsync(healthAddress, null, metrics!);

@@ -54,7 +54,7 @@ internal sealed class TrackerActor : HandlerActor, IWithTimers, IWithUnboundedSt
         _setup = setup;
         _clock = setup.Clock;
         _started = _clock.GetTimestamp();
-        _registry = new(setup.Settings.Registry, setup.Random);
+        _registry = new(setup.Settings.Registry, setup.Random) { Relays = setup.Relays };
         _slots = new(setup.Settings.ConnectionsMax, setup.Settings.ConnectionsPerAddressMax);
         _perKey = new(setup.Settings.Registry.RequestsPerKeyMax, setup.Settings.Registry.RequestWindow);
         _perHost = new(setup.Settings.Registry.RequestsPerAddressMax, setup.Settings.Registry.RequestWindow);
@@ -288,4 +288,8 @@ internal sealed class TrackerActor : HandlerActor, IWithTimers, IWithUnboundedSt
 /// <param name="Clock">The clock, which a test can replace.</param>
 internal sealed record TrackerSetup(
     HandshakeSettings Handshake, IRandomSource Random, IReadOnlyDictionary<string, ITransport> Transports, IReadOnlyList<Uri> Listen,
-    string? DataDirectory, TrackerServerSettings Settings, TimeProvider Clock);
+    string? DataDirectory, TrackerServerSettings Settings, TimeProvider Clock)
+{
+    /// <inheritdoc cref="TrackerRegistry.Relays"/>
+    public IReadOnlyList<TrackerPeer> Relays { get; init; } = [];
+}

@@ -24,6 +24,7 @@ public sealed record RelaySettings
 
     /// <summary>
     /// Whether any peer that knows a hosted object's id may sync it, even if <see cref="Allow"/> restricts which keys may have objects hosted.
+    /// Without this setting and without <see cref="Allow"/>, the relay sends no Rdb database to anybody.
     /// </summary>
     public bool ServeAll { get; init; }
 

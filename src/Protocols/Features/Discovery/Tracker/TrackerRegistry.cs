@@ -42,6 +42,9 @@ internal sealed class TrackerRegistry(TrackerSettings settings, IRandomSource ra
     private long _serial;
     private TimeSpan _lastFullSweepAt = TimeSpan.MinValue;
 
+    /// <summary>The relays that every answer lists first. A relay cannot announce a new object, and an Rdb host finds peers only at trackers.</summary>
+    public IReadOnlyList<TrackerPeer> Relays { get; init; } = [];
+
     /// <summary>The number of stored announcements, including expired ones that have not been swept yet.</summary>
     public int Count => _all.Count;
 
@@ -111,16 +114,18 @@ internal sealed class TrackerRegistry(TrackerSettings settings, IRandomSource ra
     {
         var topics = query.Topics.Distinct(StringComparer.Ordinal).ToList();
         int peersPerTopic = Math.Clamp(settings.PeersPerResponseMax / Math.Max(1, topics.Count), 1, settings.PeersPerAnswerMax);
+        var relays = Relays.Where(relay => IsReachable(relay, query.Schemes)).ToList();
         int bytes = 0;
         var results = new List<TopicPeers>(topics.Count);
         foreach (string topic in topics)
         {
-            var peers = new List<TrackerPeer>();
+            var peers = new List<TrackerPeer>(relays);
+            bytes += relays.Sum(BytesOf);
             if (_topics.TryGetValue(topic, out var found) && bytes < settings.ResponseBytesMax)
             {
-                foreach (var registration in found.Sample(peersPerTopic, r => r.Expires > now && IsReachable(r.Peer, query.Schemes), _choices))
+                foreach (var registration in found.Sample(peersPerTopic, IsListed, _choices))
                 {
-                    bytes += PeerBytes + registration.Peer.Addresses.Sum(a => a.Length + AddressBytes);
+                    bytes += BytesOf(registration.Peer);
                     if (bytes > settings.ResponseBytesMax) break;
                     peers.Add(registration.Peer);
                 }
@@ -128,7 +133,12 @@ internal sealed class TrackerRegistry(TrackerSettings settings, IRandomSource ra
             results.Add(new(topic, peers));
         }
         return new(results);
+
+        // A relay's own announcement would list it twice.
+        bool IsListed(Registration r) => r.Expires > now && IsReachable(r.Peer, query.Schemes) && !relays.Exists(relay => relay.KeyId == r.Peer.KeyId);
     }
+
+    private static int BytesOf(TrackerPeer peer) => PeerBytes + peer.Addresses.Sum(a => a.Length + AddressBytes);
 
     private static bool IsReachable(TrackerPeer peer, IReadOnlyList<string> schemes) =>
         schemes.Count == 0 || peer.Addresses.Any(a => DialAddress.HasScheme(a, schemes));
