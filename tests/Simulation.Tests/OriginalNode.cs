@@ -8,13 +8,11 @@ namespace Hhs.Simulation.Tests;
 
 /// <summary>A peer that behaves like the TypeScript original, with the habits that a friendly server has to mind.</summary>
 /// <remarks>
-/// Small requests, 100 ms ticks, two slots of 64 payloads. One of d3c0937 does not count duplicates, drops payloads that it reads with the last headers,
-/// asks anybody for a tip and again at once, and fetches what it refuses again; a newer one does none of that. Source: docs/protocol/original.md#walks-and-payloads.
+/// Small requests, 100 ms ticks, two slots of 64 payloads. Source: docs/protocol/original.md#walks-and-payloads.
 /// </remarks>
 /// <param name="world">Where it lives.</param>
 /// <param name="name">Its name.</param>
-/// <param name="isNew">Whether it is one since autumn 2026.</param>
-internal sealed class OriginalNode(World world, string name, bool isNew = false) : INode
+internal sealed class OriginalNode(World world, string name) : INode
 {
     private readonly HashSet<ContentHash> _refused = [];
     private readonly OrderedDictionary<PeerId, Peer> _peers = [];   // the first that joined is asked first
@@ -116,7 +114,7 @@ internal sealed class OriginalNode(World world, string name, bool isNew = false)
     private bool IsUnknown(ContentHash hash) => !Replica.Contains(hash) && !_discovered.ContainsKey(hash) && !_ready.ContainsKey(hash) && !_refused.Contains(hash);
 
     // Predecessors of anybody, tips of who announced them; and nothing twice that a peer lacked when it last told its frontier.
-    private void AskForHeadersOnce()
+    private void AskForHeaders()
     {
         var lacked = _discovered.Values.Concat(_ready.Values.Select(r => r.Header)).SelectMany(h => h.PrevEntryHashes).Where(h => !_requested.Contains(h)).ToArray();
         var asked = _peers.Values.SelectMany(p => p.Headers?.Start ?? []).ToHashSet();
@@ -125,24 +123,6 @@ internal sealed class OriginalNode(World world, string name, bool isNew = false)
             if (peer.Announced is not { } announced || peer.Headers is not null) continue;
             ContentHash[] start = [.. lacked.Concat(announced).Distinct().Where(h => IsUnknown(h) && !peer.Lacks.Contains(h) && asked.Add(h))];
             if (start.Length > 0) Ask(peer, start);
-        }
-    }
-
-    private void AskForHeaders()
-    {
-        if (isNew)
-        {
-            AskForHeadersOnce();
-            return;
-        }
-        var needed = _discovered.Values.SelectMany(h => h.PrevEntryHashes).Concat(_peers.Values.SelectMany(p => p.Announced ?? Position.Empty))
-            .Where(h => IsUnknown(h) && !_requested.Contains(h)).ToHashSet();
-        foreach (var request in _peers.Values) { if (request.Headers is { } active) needed.ExceptWith(active.Start); }
-        foreach (var peer in _peers.Values.ToArray())
-        {
-            if (needed.Count == 0 || peer.Announced is null || peer.Headers is not null) continue;
-            Ask(peer, [.. needed]);
-            needed.Clear();
         }
     }
 
@@ -177,10 +157,7 @@ internal sealed class OriginalNode(World world, string name, bool isNew = false)
             if (IsUnknown(hash) && !header.PrevEntryHashes.Any(_refused.Contains)) _discovered[hash] = header;
         }
         Watch(peer, walk);
-        // The database is asked about each header, so the response is complete only a little later: what was read from
-        // the socket together with the last batch finds no request to belong to.
-        if (isNew && walk.Received.Count >= walk.Expected) Complete(peer, walk);
-        else if (walk.Received.Count >= walk.Expected) world.After(TimeSpan.FromMilliseconds(5), () => { if (peer.Headers == walk) Complete(peer, walk); });
+        if (walk.Received.Count >= walk.Expected) Complete(peer, walk);
         else Work();
     }
 
@@ -250,7 +227,6 @@ internal sealed class OriginalNode(World world, string name, bool isNew = false)
     {
         if (!peer.Payloads.TryGetValue(message.RequestId, out var stream)) return;
         if (message.Sequence != stream.Sequence++ || !stream.Hashes.Contains(message.Hash)) { Fail(peer, stream); return; }
-        if (_ready.ContainsKey(message.Hash) && !isNew) return;   // not counted: the request may never complete
         stream.Received++;
         Watch(peer, stream);
         _requested.Remove(message.Hash);
@@ -273,7 +249,7 @@ internal sealed class OriginalNode(World world, string name, bool isNew = false)
         _ready.Remove(appliable.Key);
         if (Refuses(appliable.Value.Payload))
         {
-            if (isNew) _refused.Add(appliable.Key);
+            _refused.Add(appliable.Key);
             Drop(appliable.Key);
             return true;
         }
@@ -349,7 +325,7 @@ internal sealed class OriginalNode(World world, string name, bool isNew = false)
             if (batch.Length > 0)
             {
                 Send(peer, new SyncMessage.HeaderBatch(request.RequestId, sequence, batch));
-                if (isNew && (sequence + 1) * 128 >= collected.Count) Batch(sequence + 1);
+                if ((sequence + 1) * 128 >= collected.Count) Batch(sequence + 1);
                 else world.After(Tick, () => Batch(sequence + 1));
             }
             else if (auto.Length > 0) ServePayloads(peer, request.RequestId, auto, 0);

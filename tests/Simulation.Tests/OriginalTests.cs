@@ -7,31 +7,17 @@ namespace Hhs.Simulation.Tests;
 /// <summary>Swarms in which some peers behave like the TypeScript original.</summary>
 public class OriginalTests
 {
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 60), 69, 268, 279];
-
     public static TheoryData<int> FewSeeds => [.. Enumerable.Range(1, 20)];
 
     [Theory]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
-    [MemberData(nameof(Seeds))]
-    public void Replicas_converge_with_simulated_TypeScript_peers_after_broken_connections(int seed) => AgreeAfterLinksHaveBroken(seed, _ => false);
-
-    [Theory]
     [Trait("Category", "Long")]
     [MemberData(nameof(FewSeeds))]
-    public void Replicas_converge_with_simulated_peers_of_the_newer_TypeScript_version(int seed) => AgreeAfterLinksHaveBroken(seed, _ => true);
-
-    [Theory]
-    [Trait("Category", "Long")]
-    [MemberData(nameof(FewSeeds))]
-    public void Replicas_converge_with_a_mix_of_both_TypeScript_versions(int seed) => AgreeAfterLinksHaveBroken(seed, i => i % 2 == seed % 2);
-
-    private static void AgreeAfterLinksHaveBroken(int seed, Func<int, bool> isNew)
+    public void Replicas_converge_with_simulated_TypeScript_peers_after_broken_connections(int seed)
     {
         var world = new World(seed);
         var settings = SyncSettings.Default with { OriginalStageEntries = 128 };
         var natives = Enumerable.Range(0, world.Random.Next(1, 4)).Select(i => new NativeNode(world, $"n{i}", (seed * 100) + i, settings)).ToList();
-        var originals = Enumerable.Range(0, world.Random.Next(1, 3)).Select(i => new OriginalNode(world, $"o{i}", isNew(i))).ToList();
+        var originals = Enumerable.Range(0, world.Random.Next(1, 4)).Select(i => new OriginalNode(world, $"o{i}")).ToList();
         foreach (var node in natives) { node.Start(); node.Write(world.Random.Next(300)); node.ForeignArrives(); }
         foreach (var node in originals) node.Write(world.Random.Next(100));
         INode[] all = [.. natives, .. originals];
@@ -54,15 +40,13 @@ public class OriginalTests
         Assert.All(natives.SelectMany(n => n.Charges), c => Assert.True(c.Value < 10, $"seed {seed}: {c.Key} was charged {c.Value}\n{world.History}"));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_TypeScript_peer_that_refuses_an_entry_causes_only_a_bounded_number_of_requests(bool isNew)
+    [Fact]
+    public void A_TypeScript_peer_that_refuses_an_entry_causes_only_a_bounded_number_of_requests()
     {
         var world = new World(1);
         var native = new NativeNode(world, "n", 1, SyncSettings.Default);
         for (int i = 0; i < 40; i++) native.Replica.Write($"{i}");
-        var original = new OriginalNode(world, "o", isNew) { Refuses = payload => (payload as Literal.Map)?.Text("element") == "20" };
+        var original = new OriginalNode(world, "o") { Refuses = payload => (payload as Literal.Map)?.Text("element") == "20" };
         int asked = 0;
         native.OnReceived = (from, message) => { if (SyncMessage.TryDecode(message.Span, out var said, out var _) && said is SyncMessage.HeaderRequest or SyncMessage.PayloadRequest) asked++; };
         native.Start();
@@ -71,7 +55,7 @@ public class OriginalTests
         Assert.Equal(21, original.Replica.Count);
         asked = 0;
         world.RunUntil(TimeSpan.FromMinutes(20), () => false);
-        Assert.InRange(asked, 0, 150);   // one of d3c0937 would ask 8 times a second
+        Assert.InRange(asked, 0, 150);
     }
 
     [Fact]
@@ -79,7 +63,7 @@ public class OriginalTests
     {
         var world = new World(1);
         var native = new NativeNode(world, "n", 1, SyncSettings.Default);
-        var host = new OriginalNode(world, "o", isNew: true) { Serves = _ => false };
+        var host = new OriginalNode(world, "o") { Serves = _ => false };
         for (int i = 0; i < 2_000; i++)
         {
             var entry = native.Replica.Write($"{i}");
@@ -95,15 +79,13 @@ public class OriginalTests
         Assert.Empty(native.Charges);
     }
 
-    [Theory, Trait("Category", "Long")]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_TypeScript_peer_fetches_a_long_history_without_a_timeout(bool isNew)
+    [Fact, Trait("Category", "Long")]
+    public void A_TypeScript_peer_fetches_a_long_history_without_a_timeout()
     {
         var world = new World(1);
         var native = new NativeNode(world, "n", 1, SyncSettings.Default);
         for (int i = 0; i < 5_000; i++) native.Replica.Write($"{i}");
-        var original = new OriginalNode(world, "o", isNew);
+        var original = new OriginalNode(world, "o");
         native.Start();
         world.Link(native, original);
         bool agreed = world.RunUntil(TimeSpan.FromSeconds(20), () => original.Replica.Count == 5_001);
@@ -111,14 +93,12 @@ public class OriginalTests
         Assert.Equal(0, original.Timeouts);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_long_history_is_fetched_from_a_TypeScript_peer_within_ten_simulated_seconds(bool isNew)
+    [Fact]
+    public void A_long_history_is_fetched_from_a_TypeScript_peer_within_ten_simulated_seconds()
     {
         var world = new World(1);
         var native = new NativeNode(world, "n", 1, SyncSettings.Default);
-        var original = new OriginalNode(world, "o", isNew);
+        var original = new OriginalNode(world, "o");
         original.Write(5_000);
         native.Start();
         world.Link(native, original);

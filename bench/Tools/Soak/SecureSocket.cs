@@ -62,7 +62,7 @@ internal sealed class SecureSocket : IDisposable
                 switch (effect)
                 {
                     case HandshakeEffect.CloseTransport(var why): throw new InvalidOperationException($"handshake: {why}");
-                    case HandshakeEffect.Establish(_, var keys, _): _channel = new(keys); break;
+                    case HandshakeEffect.Establish(_, var keys): _channel = new(keys); break;
                     case HandshakeEffect.SendFrame(var bytes): await SendAsync(bytes, cancel); break;
                 }
             }

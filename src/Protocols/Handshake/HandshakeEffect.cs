@@ -13,10 +13,7 @@ internal closed record HandshakeEffect
     /// <summary>The peer is authenticated. Create a secure channel with these keys, cancel the deadline, and pass later frames to the channel.</summary>
     /// <param name="Remote">The authenticated peer.</param>
     /// <param name="Keys">The keys of the channel.</param>
-    /// <param name="SendNoEarlierThan">
-    /// The delay before this side may send its first frame. It is zero, except for an initiator whose peer may run the TypeScript version.
-    /// </param>
-    public sealed record Establish(VerifiedPeer Remote, ChannelKeys Keys, TimeSpan SendNoEarlierThan) : HandshakeEffect;
+    public sealed record Establish(VerifiedPeer Remote, ChannelKeys Keys) : HandshakeEffect;
 
     /// <summary>Send these bytes unchanged as one transport message.</summary>
     public sealed record SendFrame(ReadOnlyMemory<byte> Bytes) : HandshakeEffect;

@@ -19,10 +19,4 @@ internal static class HandshakeLimits
     /// <summary>The timeout of the whole handshake. When it expires, the connection is closed.</summary>
     /// <remarks>The TypeScript version has no such limit. Source: docs/protocol/handshake.md#checks.</remarks>
     public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(10);
-
-    /// <summary>The delay between handshake message 3 and the initiator's first encrypted frame, if the peer may run the TypeScript implementation.</summary>
-    /// <remarks>
-    /// That implementation loses a frame that arrives in the same socket read as message 3. Source: docs/protocol/original.md#first-frames.
-    /// </remarks>
-    public static readonly TimeSpan FirstFrameHold = TimeSpan.FromMilliseconds(100);
 }

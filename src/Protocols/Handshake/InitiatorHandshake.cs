@@ -53,11 +53,8 @@ internal sealed class InitiatorHandshake(HandshakeSettings settings, IRandomSour
         var t3 = Transcript.Extend(t2, ciphertext);
         var keys = agreement.Derive(secret, t3);
         byte[] msg3 = FieldArray.Write(ciphertext, IdentityBox.Seal(keys.Identity, settings.Own, t3));
-
-        // Delay the first encrypted frame, because the TypeScript implementation loses a frame that arrives in the same socket read as message 3.
-        var firstFrameDelay = agreement.Kind == PeerKind.Original ? HandshakeLimits.FirstFrameHold : TimeSpan.Zero;
         return new(
             new HandshakeState.Established(), new HandshakeEffect.SendFrame(msg3),
-            new HandshakeEffect.Establish(new(responder, agreement.Kind), keys.ForInitiator, firstFrameDelay));
+            new HandshakeEffect.Establish(new(responder, agreement.Kind), keys.ForInitiator));
     }
 }

@@ -59,7 +59,7 @@ internal sealed class ResponderHandshake(HandshakeSettings settings, IRandomSour
             return HandshakeStep.Close(why);
         return new(
             new HandshakeState.Established(),
-            new HandshakeEffect.Establish(new(initiator, agreement.Kind), keys.ForResponder, TimeSpan.Zero));
+            new HandshakeEffect.Establish(new(initiator, agreement.Kind), keys.ForResponder));
     }
 
     // Returns the first offered key agreement that this node supports, or null. As in the TypeScript version, unknown names and non-strings are skipped.

@@ -43,13 +43,12 @@ internal closed record NegotiationEffect
 
     /// <summary>Closes the connection.</summary>
     /// <param name="Why">The reason.</param>
-    /// <param name="Redial">Whether the peer is probably healthy, so that dialling again after a back-off is likely to succeed.</param>
-    public sealed record CloseTransport(Reject Why, bool Redial) : NegotiationEffect;
+    public sealed record CloseTransport(Reject Why) : NegotiationEffect;
 
     /// <summary>Reports that the connection is open, with this first topic. The caller cancels the deadline.</summary>
     public sealed record Opened(string Topic) : NegotiationEffect;
 
-    /// <summary>Sends a frame on the secure channel. The first frame must wait for any delay that the handshake requested.</summary>
+    /// <summary>Sends a frame on the secure channel.</summary>
     public sealed record SendFrame(MuxFrame Frame) : NegotiationEffect;
 }
 
@@ -60,8 +59,8 @@ internal sealed record NegotiationStep(NegotiationState Next, IReadOnlyList<Nego
 {
     internal NegotiationStep(NegotiationState next, params NegotiationEffect[] effects) : this(next, (IReadOnlyList<NegotiationEffect>)effects) { }
 
-    internal static NegotiationStep Close(RejectCode code, string detail, bool redial = false) =>
-        new(new NegotiationState.Closed(), new NegotiationEffect.CloseTransport(new(code, detail), redial));
+    internal static NegotiationStep Close(RejectCode code, string detail) =>
+        new(new NegotiationState.Closed(), new NegotiationEffect.CloseTransport(new(code, detail)));
 }
 
 /// <summary>One side of the negotiation of a first topic on a new secure channel. The connection stays open only if both sides agree.</summary>

@@ -2,20 +2,19 @@ namespace Hhs.Protocols;
 
 /// <summary>Topic negotiation for the side that dialled. It requests one topic, and the next frame must accept or reject that topic.</summary>
 /// <param name="topic">The topic to request.</param>
-/// <param name="peer">The kind of peer, as determined by the handshake.</param>
-internal sealed class InitiatorNegotiation(string topic, PeerKind peer) : ITopicNegotiation
+internal sealed class InitiatorNegotiation(string topic) : ITopicNegotiation
 {
     /// <summary>Requests the topic, and sets the deadline for the response.</summary>
     public NegotiationStep Start() => new(
         new NegotiationState.AwaitingAnswer(), new NegotiationEffect.SendFrame(new MuxFrame.Interest(topic)),
-        new NegotiationEffect.ArmDeadline(peer == PeerKind.Original ? NegotiationLimits.OriginalAnswer : NegotiationLimits.Deadline));
+        new NegotiationEffect.ArmDeadline(NegotiationLimits.Deadline));
 
     /// <inheritdoc/>
     public NegotiationStep Advance(NegotiationState state, NegotiationInput input) => (state, input) switch
     {
         (NegotiationState.AwaitingAnswer, NegotiationInput.FrameArrived f) => OnAnswer(f.Frame),
         (NegotiationState.AwaitingAnswer, NegotiationInput.DeadlinePassed) =>
-            NegotiationStep.Close(RejectCode.TimedOut, "no answer to the topic request", redial: peer == PeerKind.Original),
+            NegotiationStep.Close(RejectCode.TimedOut, "no answer to the topic request"),
         (NegotiationState.Open, NegotiationInput.DeadlinePassed) => new(state),   // A late timer is harmless.
         (NegotiationState.Closed, _) => new(state),
         _ => NegotiationStep.Close(RejectCode.UnexpectedMessage, $"in {state.GetType().Name}"),

@@ -7,7 +7,7 @@ internal static class NegotiationLimits
     /// <remarks>Source: docs/protocol/topics.md#a-connection-with-an-original.</remarks>
     public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long to wait for the response of a TypeScript peer before the connection is closed and dialled again.</summary>
-    /// <remarks>Such a peer can lose the topic request, and then never responds. Source: docs/protocol/original.md#first-frames.</remarks>
-    public static readonly TimeSpan OriginalAnswer = TimeSpan.FromMilliseconds(2500);
+    /// <summary>The delay between the accept frame and further frames to a TypeScript peer, which loses those that it reads together with it.</summary>
+    /// <remarks>Source: docs/protocol/original.md#first-frames.</remarks>
+    public static readonly TimeSpan AcceptHold = TimeSpan.FromMilliseconds(100);
 }

@@ -20,7 +20,7 @@ internal sealed class ResponderNegotiation : ITopicNegotiation
             new NegotiationEffect.SendFrame(new MuxFrame.Accept(s.Topic)), new NegotiationEffect.Opened(s.Topic)),
         (NegotiationState.AwaitingVerdict s, NegotiationInput.Decided) => new(
             new NegotiationState.Closed(), new NegotiationEffect.SendFrame(new MuxFrame.Reject(s.Topic)),
-            new NegotiationEffect.CloseTransport(new(RejectCode.Declined, "the topic was rejected"), Redial: false)),
+            new NegotiationEffect.CloseTransport(new(RejectCode.Declined, "the topic was rejected"))),
         (NegotiationState.AwaitingInterest, NegotiationInput.DeadlinePassed) => NegotiationStep.Close(RejectCode.TimedOut, "the peer requested no topic"),
         (NegotiationState.AwaitingVerdict, NegotiationInput.DeadlinePassed) =>
             NegotiationStep.Close(RejectCode.TimedOut, "the topic request was not decided in time"),

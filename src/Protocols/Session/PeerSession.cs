@@ -162,7 +162,7 @@ internal sealed class PeerSession : SecureLink
         (_openTopics, _now) = (open, now);
         if (IsNative) Open(null);
         else if (!_hasDialled) Negotiate(new ResponderNegotiation());
-        else if (open.First is { } first) Negotiate(new InitiatorNegotiation(first, PeerKind.Original));
+        else if (open.First is { } first) Negotiate(new InitiatorNegotiation(first));
         else Fail(RejectCode.Declined, "the peer runs the TypeScript version, and has none of the objects that this node has or needs");
     }
 
@@ -414,10 +414,10 @@ internal sealed class PeerSession : SecureLink
                     if (_openTopics.MayFetch(topic)) Emit(new SessionEffect.AskRelay(topic));
                     else Decide(topic);
                     break;
-                case NegotiationEffect.CloseTransport(var why, _): Close(why, isFault: true); break;
+                case NegotiationEffect.CloseTransport(var why): Close(why, isFault: true); break;
                 case NegotiationEffect.Opened(var topic):
                     // Delay the next frames, because a TypeScript peer loses frames that arrive in the same socket read as the accept frame.
-                    if (!_hasDialled) Hold(HandshakeLimits.FirstFrameHold);
+                    if (!_hasDialled) Hold(NegotiationLimits.AcceptHold);
                     Open(topic);
                     break;
                 case NegotiationEffect.SendFrame(var frame): Send(frame); break;

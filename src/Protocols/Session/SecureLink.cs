@@ -112,10 +112,7 @@ internal class SecureLink(IHandshake handshake, TimeSpan timeout) : IDisposable
             {
                 case HandshakeEffect.ArmDeadline(var after): ArmDeadline(after); break;
                 case HandshakeEffect.CloseTransport(var why): Close(why, isFault: true); break;
-                case HandshakeEffect.Establish(var remote, var keys, var hold):
-                    (Remote, _channel) = (remote, new(keys));
-                    if (hold > TimeSpan.Zero) Hold(hold);
-                    break;
+                case HandshakeEffect.Establish(var remote, var keys): (Remote, _channel) = (remote, new(keys)); break;
                 case HandshakeEffect.SendFrame(var bytes): Emit(new SessionEffect.Send(bytes)); break;
                 default: throw new UnreachableException(effect.GetType().Name);
             }

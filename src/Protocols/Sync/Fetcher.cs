@@ -103,9 +103,6 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         }
         fetch.LastMessageAt = context.Now;
         fetch.AnnouncedCount = meta.PayloadCount;
-        // A TypeScript peer runs a leftover timer for this request 100 ms after this message.
-        // That timer cancels any running header request. So send the peer no header request for a moment.
-        if (fetch.IsAutomatic && peer.Kind == PeerKind.Original) peer.NoWalkBefore = context.Now + _settings.OriginalWalkGap;
         if (meta.PayloadCount == 0) Finish(fetch);
     }
 

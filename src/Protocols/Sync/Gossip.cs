@@ -19,6 +19,17 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     {
         AnnounceTo(peer);
         context.ScheduleTimer(KeepAliveTimer, context.Now + _settings.KeepAliveEvery);
+        if (peer.Kind == PeerKind.Original) context.ScheduleTimer(SilentTimer, context.Now + SilentAfter);
+    }
+
+    /// <summary>Announces the whole frontier to the TypeScript peers that have stayed silent, because they will not confirm a stage.</summary>
+    public void AnnounceToSilentPeers()
+    {
+        foreach (var peer in context.MeshPeers.Values.Where(peer => peer is { Kind: PeerKind.Original, Announced: null }))
+        {
+            if (context.Now < peer.JoinedAt + SilentAfter) context.ScheduleTimer(SilentTimer, peer.JoinedAt + SilentAfter);
+            else AnnounceIfChanged(peer);
+        }
     }
 
     /// <summary>Adds a device whose heads both sides know, without an announcement. Returns false if the device must join as usual.</summary>
@@ -301,8 +312,6 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     private bool NeedsRepeat(SyncPeer peer)
     {
         var frontier = context.Replica.Frontier;
-        // Recovery is paused for this peer, because earlier announcements did not help it. Send no repeats during that pause.
-        if (peer.Recovery.StalledSince > context.Now) return false;
         if (peer.Kind == PeerKind.Original || !_settings.GossipTree) return !frontier.Equals(peer.Announced);
         if (IsInWideBurst(peer, frontier)) return false;
         // An Hhs.Actors peer loses no announcements, but it needs each frontier once.
@@ -438,9 +447,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         if (!context.MayServe(peer)) return peer.Announced is { } own && own.All(context.Replica.Contains) ? own : FrontierKnownTo(peer, context.Replica.Id);
         // A partial copy gets no stages. It downloads no history, and would take the old heads of a stage for entries that it lacks.
         if (IsSilent(peer) || peer.PartRequests.IsFollowing) return peer.Stage.FullFrontier(context.Replica);
-        if (peer.Recovery.Step is not (RecoveryStep.Withdrawn or RecoveryStep.Resting))
-            return peer.Stage.FrontierToAnnounce(peer.Announced, context.Replica);
-        return FrontierKnownTo(peer, context.Replica.Id);
+        return peer.Stage.FrontierToAnnounce(peer.Announced, context.Replica);
     }
 
     // Returns true for a TypeScript peer that has announced no frontier for a while after joining.
@@ -448,8 +455,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     private bool IsSilent(SyncPeer peer) =>
         peer.Kind == PeerKind.Original && peer.Announced is null && peer.KnownHeads.Count == 0 && context.Now - peer.JoinedAt >= SilentAfter;
 
-    /// <summary>Returns a frontier that contains only entries that the peer already has.</summary>
-    public static Position FrontierKnownTo(SyncPeer peer, ContentHash id) => peer.KnownHeads.Count > 0 ? peer.KnownHeads : Position.Of(id);
+    // Returns a frontier that contains only entries that the peer already has.
+    private static Position FrontierKnownTo(SyncPeer peer, ContentHash id) => peer.KnownHeads.Count > 0 ? peer.KnownHeads : Position.Of(id);
 
     private void AnnounceTo(SyncPeer peer, Position target)
     {
@@ -491,6 +498,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     private static readonly SyncTimer KeepAliveTimer = new(SyncTimerKind.KeepAlive);
     private static readonly SyncTimer PartTimer = new(SyncTimerKind.Part);
     private static readonly SyncTimer ReceiptTimer = new(SyncTimerKind.Receipt);
+    private static readonly SyncTimer SilentTimer = new(SyncTimerKind.Silent);
     private const int ReceiptAfterEntries = 32;
     private const int RelayReceiptHeadsMax = 4;
     private const int NarrowTipsMax = 64;
@@ -508,7 +516,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     private static readonly TimeSpan WideBurstPause = TimeSpan.FromSeconds(10);
 
     /// <summary>A TypeScript peer that has announced no frontier within this time is assumed never to announce one.</summary>
-    public static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan PartIntervalMin = TimeSpan.FromSeconds(1);
 }

@@ -139,10 +139,9 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
             var start = StartFor(peer, out bool isContinuation);
             if (start.Length == 0) continue;
             isWanted = true;
-            var notBefore = peer.NotBefore > peer.NoWalkBefore ? peer.NotBefore : peer.NoWalkBefore;
-            if (notBefore > context.Now)
+            if (peer.NotBefore > context.Now)
             {
-                context.ScheduleTimer(new(SyncTimerKind.Fetch), notBefore);
+                context.ScheduleTimer(new(SyncTimerKind.Fetch), peer.NotBefore);
                 continue;
             }
             if (UsesPackedEntries(peer))

@@ -60,10 +60,6 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
         Emit(new SyncEffect.Misbehaved(peer.Id, why, points));
     }
 
-    /// <summary>Reports a problem with the peer to the operator, without a penalty.</summary>
-    public void ReportIssue(SyncPeer peer, string detail) =>
-        Emit(new SyncEffect.Misbehaved(peer.Id, new(RejectCode.Unsupported, $"object {Replica.Id.Short}: {detail}"), 0));
-
     /// <summary>
     /// Returns whether a joining peer is incompatible.
     /// A peer that was recently found to use an incompatible version for this object is marked as incompatible again, until its back-off ends.
@@ -97,14 +93,6 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
     }
 
     public bool IsBlocked(SyncPeer peer) => peer.IsIncompatible || peer.PenaltyPoints >= Settings.ChargeMax;
-
-    /// <summary>Returns a random hash, which belongs to no entry.</summary>
-    public ContentHash RandomHash()
-    {
-        Span<byte> digest = stackalloc byte[ContentHash.SizeBytes];
-        Random.Fill(digest);
-        return ContentHash.FromDigest(digest);
-    }
 
     /// <summary>Returns a random number from 0 to one less than the count.</summary>
     public int RandomIndex(int count)

@@ -196,7 +196,7 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
 
     /// <summary>
     /// Entries that the peer recently requested, but that this node did not have.
-    /// When one arrives, the frontier is announced again, because newer TypeScript peers repeat a request only after an announcement.
+    /// When one arrives, the frontier is announced again, because TypeScript peers repeat a request only after an announcement.
     /// </summary>
     public BoundedSet<ContentHash> Missed { get; } = new(64);
 
@@ -205,12 +205,6 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
 
     /// <summary>Whether an announcement was postponed because too much data to the peer is unsent.</summary>
     public bool IsFrontierPending { get; set; }
-
-    /// <summary>The last time that the peer was sent headers or payloads that it had requested.</summary>
-    public TimeSpan ServedAt { get; set; }
-
-    /// <summary>The state of the recovery, if the peer runs the TypeScript version and has stalled.</summary>
-    public StalledPeerState Recovery { get; } = new();
 
     /// <summary>
     /// The earliest time for the next request to the peer.
@@ -239,9 +233,6 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     /// <summary>The time of the last request to the peer, or the time of joining if there was none.</summary>
     public TimeSpan LastRequestAt { get; set; }
 
-    /// <summary>The earliest time for the next header request to a TypeScript peer.</summary>
-    public TimeSpan NoWalkBefore { get; set; }
-
     /// <summary>The peer's measured throughput.</summary>
     public PeerSpeed Speed { get; } = new();
 
@@ -260,13 +251,4 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
 
     /// <summary>The response that is being sent to the peer, or null.</summary>
     public Response? CurrentResponse { get; set; }
-
-    /// <summary>
-    /// The last payloads that were sent right after their headers, without a separate request.
-    /// They are remembered for resending, because a TypeScript peer can drop them all.
-    /// </summary>
-    public Response.Payloads? LastAutomaticPayloads { get; set; }
-
-    /// <summary>The time until which responses to the peer are paused.</summary>
-    public TimeSpan PausedUntil { get; set; }
 }

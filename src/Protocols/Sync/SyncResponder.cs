@@ -76,11 +76,6 @@ internal sealed class SyncResponder(SyncContext context)
     {
         while (!IsFull(peer) && !context.IsBlocked(peer) && (peer.CurrentResponse is not null || peer.Requests.Count > 0))
         {
-            if (peer.PausedUntil > context.Now)
-            {
-                context.ScheduleTimer(new(SyncTimerKind.Pace, peer.Id), peer.PausedUntil);
-                return;
-            }
             switch (peer.CurrentResponse)
             {
                 case null:
@@ -143,13 +138,7 @@ internal sealed class SyncResponder(SyncContext context)
         }
         bool autoPayload = request.AutoPayload && complete && entries.Length > 0;
         context.Send(peer, new SyncMessage.HeaderResponseMeta(request.RequestId, entries.Length, complete, autoPayload ? entries.Length : 0));
-        if (entries.Length > 0)
-        {
-            RecordServed(peer);
-            peer.CurrentResponse = new Response.Headers(request.RequestId, entries, autoPayload);
-        }
-        // After an empty response, a TypeScript peer repeats its request immediately. Delay the next response to slow that loop down.
-        else if (peer.Kind == PeerKind.Original) peer.PausedUntil = context.Now + _settings.OriginalPause;
+        if (entries.Length > 0) peer.CurrentResponse = new Response.Headers(request.RequestId, entries, autoPayload);
     }
 
     // Starts a response with complete entries. They are sorted by index, which puts predecessors first, so that the peer can validate each
@@ -215,14 +204,7 @@ internal sealed class SyncResponder(SyncContext context)
     private void BeginPayloads(SyncPeer peer, string requestId, int[] entries, int announced)
     {
         context.Send(peer, new SyncMessage.PayloadResponseMeta(requestId, announced));
-        if (entries.Length > 0) RecordServed(peer);
         peer.CurrentResponse = entries.Length > 0 ? new Response.Payloads(requestId, entries) : null;
-    }
-
-    private void RecordServed(SyncPeer peer)
-    {
-        peer.ServedAt = context.Now;
-        peer.Recovery.UselessResponses++;
     }
 
     private void SendBatch(SyncPeer peer, Response.Headers response)
@@ -251,11 +233,7 @@ internal sealed class SyncResponder(SyncContext context)
         }
         // Payloads are sent oldest first, so that the peer can validate each entry as it arrives.
         Array.Sort(response.Entries);
-        var payloads = new Response.Payloads(response.RequestId, response.Entries) { Sequence = MetaPending };
-        peer.CurrentResponse = payloads;
-        if (peer.Kind == PeerKind.Original) peer.LastAutomaticPayloads = payloads;
-        // Pause before sending payloads to a TypeScript peer, because it drops payloads that arrive in the same read as the last batch of headers.
-        if (peer.Kind == PeerKind.Original) peer.PausedUntil = context.Now + _settings.OriginalPause;
+        peer.CurrentResponse = new Response.Payloads(response.RequestId, response.Entries) { Sequence = MetaPending };
     }
 
     private void SendPayload(SyncPeer peer, Response.Payloads response)
@@ -276,24 +254,6 @@ internal sealed class SyncResponder(SyncContext context)
         SyncMessage.PayloadMsg.Write(response.RequestId, response.Sequence++, hash, json.Span, context.ResetBuffer());
         context.SendBuffer(peer);
         if (response.Sent == response.Entries.Length) peer.CurrentResponse = null;
-        else if (peer.Kind == PeerKind.Original && response.Sent % OriginalBurstPayloads == 0) peer.PausedUntil = context.Now + _settings.OriginalPause;
-    }
-
-    /// <summary>
-    /// Resends the payloads of the last header request to a stalled TypeScript peer. Returns false if there are none, or a response is running.
-    /// </summary>
-    /// <remarks>
-    /// A TypeScript peer drops payloads that arrive in the same socket read as their headers, which can happen when it is busy.
-    /// It then waits 30 seconds for those payloads. If it drops only some, it notices the gap in the sequence numbers and requests the rest itself.
-    /// </remarks>
-    public bool TryResendPayloads(SyncPeer peer)
-    {
-        if (peer.LastAutomaticPayloads is not { } last || peer.CurrentResponse is not null) return false;
-        peer.LastAutomaticPayloads = null;
-        peer.ServedAt = context.Now;
-        peer.CurrentResponse = new Response.Payloads(last.RequestId, last.Entries) { Sequence = MetaPending };
-        Pump(peer);
-        return true;
     }
 
     private static string IdOf(SyncMessage request) => request switch
@@ -322,7 +282,6 @@ internal sealed class SyncResponder(SyncContext context)
     // The number of headers per batch for a TypeScript peer.
     // It is large enough to answer a request in one batch, because between two batches such a peer may request the same headers again.
     private const int OriginalBatchHeaders = 1_024;
-    private const int OriginalBurstPayloads = 1_024;
     private const int PeerReserveBytes = 64 << 10;
     private const int PredecessorBytes = 50;
     private const int TextBytes = 64 << 10;

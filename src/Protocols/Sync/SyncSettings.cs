@@ -62,18 +62,8 @@ public sealed record SyncSettings
     /// </summary>
     public int LazyPeersMax { get; init; } = 3;
 
-    /// <summary>The pause between the last header and the first payload of a response to a TypeScript peer, and between bursts of payloads.</summary>
-    /// <remarks>Source: docs/protocol/original.md#walks-and-payloads.</remarks>
-    public TimeSpan OriginalPause { get; init; } = TimeSpan.FromMilliseconds(100);
-
     /// <summary>The maximum number of missing entries that are announced to a TypeScript peer at a time. Such a peer stalls at more than 1,000.</summary>
     public int OriginalStageEntries { get; init; } = 512;
-
-    /// <summary>
-    /// The minimum wait before the next header request to a TypeScript peer, counted from the first payload that it sends after the
-    /// headers. A request that came sooner would make the peer cut off the response that it is still sending.
-    /// </summary>
-    public TimeSpan OriginalWalkGap { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
     /// The maximum number of missing entries announced to an Hhs.Actors peer at a time. Keep it well below <see cref="PendingEntriesMax"/>.

@@ -21,8 +21,8 @@ internal enum SyncTimerKind
     Lazy,
     /// <summary>Announces the next part of a frontier that is too large for one message.</summary>
     Part,
-    /// <summary>Checks whether a TypeScript peer has stalled.</summary>
-    Rescue,
+    /// <summary>Announces the whole frontier to TypeScript peers that have announced none.</summary>
+    Silent,
     /// <summary>Confirms to peers that their entries have arrived.</summary>
     Receipt,
 }

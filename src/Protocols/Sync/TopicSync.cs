@@ -21,8 +21,8 @@ namespace Hhs.Protocols;
 /// </para>
 /// <para>
 /// The work is delegated. <see cref="Gossip"/> and <see cref="Plumtree"/> announce and push new entries. <see cref="Fetcher"/> downloads entries,
-/// and <see cref="SyncResponder"/> answers requests. <see cref="PartRequestQueue"/> serves partial copies, <see cref="PeerSlots"/> limits the number of peers,
-/// and <see cref="StalledPeerRecovery"/> recovers stalled TypeScript peers. <see cref="ObjectSync"/> downloads the create entry before this machine starts.
+/// and <see cref="SyncResponder"/> answers requests. <see cref="PartRequestQueue"/> serves partial copies,
+/// and <see cref="PeerSlots"/> limits the number of peers. <see cref="ObjectSync"/> downloads the create entry before this machine starts.
 /// With a login, a server uses <see cref="DeviceFanOut"/>, <see cref="DeviceTurns"/> and <see cref="EarlyWrites"/>.
 /// A device uses <see cref="ServerUplink"/>.
 /// </para>
@@ -37,7 +37,6 @@ internal sealed class TopicSync
     private readonly Gossip _gossip;
     private readonly PartRequestQueue _parts;
     private readonly PeerSlots _slots;
-    private readonly StalledPeerRecovery _recovery;
     private readonly SyncResponder _responder;
     private readonly Plumtree _tree;
     private readonly DeviceFanOut _fanOut;
@@ -69,7 +68,6 @@ internal sealed class TopicSync
         _gossip = new(_context, _tree);
         _responder = new(_context);
         _parts = new(_context, _gossip, _responder);
-        _recovery = new(_context, _gossip, _responder);
         _fanOut = new(_context, _gossip);
         _turns = new(_context, _pending, _fetcher);
         _earlyWrites = new(_context, _pending);
@@ -98,7 +96,7 @@ internal sealed class TopicSync
     /// <summary>Whether the machine can be discarded without interrupting any work.</summary>
     /// <remarks>
     /// No entry is pending, no request or response is running, and no announced entry is missing.
-    /// No peer is subscribed to snapshots, and no recovery of a TypeScript peer is in progress.
+    /// No peer is subscribed to snapshots.
     /// </remarks>
     public bool IsIdle =>
         _pending.Count == 0 && _pending.Deferred.Entries.Count == 0 && !_fetcher.IsBusy
@@ -227,7 +225,6 @@ internal sealed class TopicSync
     {
         if (peer.CurrentResponse is not null || peer.Requests.Count != 0) return false;
         if (peer.PartRequests.IsFollowing || peer.PartRequests.Count != 0) return false;
-        if (peer.Recovery.Step is not (RecoveryStep.Waiting or RecoveryStep.Resting)) return false;
         return peer.Announced is null || _context.IsBlocked(peer) || !peer.Announced.Any(_pending.IsUnknown);
     }
 
@@ -265,7 +262,6 @@ internal sealed class TopicSync
         _gossip.OnEntriesAdded(input.Entries);
         _fanOut.OnEntriesAdded();
         _uplink.OnEntriesAdded(onlySource);
-        _recovery.ScheduleCheck();
     }
 
     private void OnDelivered(SyncPeer peer, ContentHash entry)
@@ -413,7 +409,6 @@ internal sealed class TopicSync
         if (joined.Heads is { } heads) peer.Stage.OnPeerFrontier(heads, _context.Replica);
         if (peer.IsDevice && joined.AgreedHeads is { } agreed && _gossip.TryJoinWithHeads(peer, agreed)) _fanOut.OnHandedOver(peer);
         else _gossip.OnPeerJoined(peer);
-        _recovery.OnPeerJoined(peer);
     }
 
     private void OnDeactivated(SyncPeer peer)
@@ -482,7 +477,7 @@ internal sealed class TopicSync
                 _gossip.SendReceipts();
                 _uplink.SendConfirmations();
                 break;
-            case SyncTimerKind.Rescue: _recovery.CheckAll(); break;
+            case SyncTimerKind.Silent: _gossip.AnnounceToSilentPeers(); break;
             default: throw new UnreachableException(timer.Kind.ToString());
         }
     }
@@ -548,7 +543,6 @@ internal sealed class TopicSync
             case SyncMessage.HeaderBatch m: OnHeaderBatch(peer, m); break;
             case SyncMessage.HeaderRequest m:
                 _tree.OnHeaderRequest(peer);
-                _recovery.OnHeaderRequest(peer);
                 if (peer.IsDevice) _fanOut.OnHeaderRequest(peer, m.Start);
                 _responder.OnRequest(peer, m);
                 break;
@@ -642,7 +636,6 @@ internal sealed class TopicSync
             peer.WastedWork.Spend(WastedWorkBudget.TraversalCost(compared), _context.Now);
         }
         _gossip.OnFrontier(peer, frontier, hasUnknown);
-        _recovery.ScheduleCheck();
         _fetcher.OnAnnounced(peer, frontier);
         if (peer.IsDevice) _turns.Check(peer);
     }

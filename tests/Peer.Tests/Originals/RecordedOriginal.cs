@@ -45,7 +45,7 @@ internal sealed class RecordedOriginal(SecretKey own, ChannelWriter<ContentHash>
         foreach (var effect in step.Effects)
         {
             if (effect is HandshakeEffect.SendFrame(var bytes)) _sent.Writer.TryWrite(bytes.ToArray());
-            else if (effect is HandshakeEffect.Establish(_, var keys, _)) _channel = new(keys);
+            else if (effect is HandshakeEffect.Establish(_, var keys)) _channel = new(keys);
         }
     }
 

@@ -3,7 +3,6 @@ namespace Hhs.Protocols.Tests.Handshake;
 /// <summary>Handshake, channel and negotiation driven as a session drives them.</summary>
 public class FirstFramesTests
 {
-    // The original loses the interest in this very case, and never answers.
     [Fact]
     public void An_object_request_that_arrives_together_with_handshake_message_3_is_answered()
     {
@@ -13,7 +12,7 @@ public class FirstFramesTests
         HandshakeStep here = initiator.Start(), there = responder.Start();
         there = responder.Advance(there.Next, new HandshakeInput.FrameArrived(Sent(here)));
         here = initiator.Advance(here.Next, new HandshakeInput.FrameArrived(Sent(there)));
-        var asking = new InitiatorNegotiation("T", Established(here).Remote.Kind);
+        var asking = new InitiatorNegotiation("T");
         using var dialled = new SecureChannel(Established(here).Keys);
         var interest = asking.Start().Effects.OfType<NegotiationEffect.SendFrame>().Single().Frame;
         Queue<byte[]> arrived = new([Sent(here).ToArray(), dialled.Seal(MuxCodec.Write(interest))]);

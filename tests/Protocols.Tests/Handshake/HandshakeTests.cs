@@ -12,29 +12,26 @@ public class HandshakeTests
     private static readonly HandshakeSettings OriginalBob = new(HandshakePair.Bob, [KeyAgreement.Original]);
 
     [Fact]
-    public void Two_native_peers_choose_the_native_key_agreement_and_send_without_delay()
+    public void Two_native_peers_choose_the_native_key_agreement()
     {
         var pair = HandshakePair.Of(Alice, Bob, expected: HandshakePair.Bob.KeyId);
         Assert.Equal(PeerKind.Native, pair.AtInitiator.Remote.Kind);
         Assert.Equal(PeerKind.Native, pair.AtResponder.Remote.Kind);
         Assert.Equal(HandshakePair.Bob.PublicKey, pair.AtInitiator.Remote.Key);
         Assert.Equal(HandshakePair.Alice.PublicKey, pair.AtResponder.Remote.Key);
-        Assert.Equal(TimeSpan.Zero, pair.AtInitiator.SendNoEarlierThan);
         Assert.Equal(pair.AtInitiator.Keys.Send, pair.AtResponder.Keys.Receive);
         Assert.Equal(pair.AtInitiator.Keys.Receive, pair.AtResponder.Keys.Send);
         Assert.NotEqual(pair.AtInitiator.Keys.Send, pair.AtInitiator.Keys.Receive);
     }
 
     [Fact]
-    public void Only_the_initiator_delays_its_first_frame_to_a_TypeScript_peer()
+    public void Either_side_recognizes_a_TypeScript_peer()
     {
         var dialling = HandshakePair.Of(Alice, OriginalBob);
         Assert.Equal(PeerKind.Original, dialling.AtInitiator.Remote.Kind);
-        Assert.Equal(TimeSpan.FromMilliseconds(100), dialling.AtInitiator.SendNoEarlierThan);
 
         var dialled = HandshakePair.Of(OriginalAlice, Bob);
         Assert.Equal(PeerKind.Original, dialled.AtResponder.Remote.Kind);
-        Assert.Equal(TimeSpan.Zero, dialled.AtResponder.SendNoEarlierThan);
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public class TopicNegotiationTests
     [Fact]
     public void A_sync_request_frame_and_an_accept_frame_open_the_object_on_both_sides_of_a_connection()
     {
-        var initiator = new InitiatorNegotiation("T", PeerKind.Native);
+        var initiator = new InitiatorNegotiation("T");
         var responder = new ResponderNegotiation();
         NegotiationStep here = initiator.Start(), there = responder.Start();
         var interest = Assert.IsType<NegotiationEffect.SendFrame>(here.Effects[0]).Frame;
@@ -42,23 +42,19 @@ public class TopicNegotiationTests
         Assert.Equal(new NegotiationEffect.SendFrame(new MuxFrame.Reject("T")), rejected.Effects[0]);
         Assert.Equal(RejectCode.Declined, Closing(rejected).Why.Code);
 
-        var initiator = new InitiatorNegotiation("T", PeerKind.Native);
+        var initiator = new InitiatorNegotiation("T");
         var closing = Closing(initiator.Advance(initiator.Start().Next, Frame(new MuxFrame.Reject("T"))));
         Assert.Equal(RejectCode.Declined, closing.Why.Code);
-        Assert.False(closing.Redial);
     }
 
-    [Theory]
-    [InlineData(PeerKind.Native, 10_000, false)]
-    [InlineData(PeerKind.Original, 2_500, true)]
-    public void An_unanswered_request_to_sync_an_object_closes_the_connection_and_redials_only_a_TypeScript_peer(PeerKind peer, int milliseconds, bool redial)
+    [Fact]
+    public void An_unanswered_request_to_sync_an_object_closes_the_connection()
     {
-        var initiator = new InitiatorNegotiation("T", peer);
+        var initiator = new InitiatorNegotiation("T");
         var start = initiator.Start();
-        Assert.Equal(new NegotiationEffect.ArmDeadline(TimeSpan.FromMilliseconds(milliseconds)), start.Effects[1]);
+        Assert.Equal(new NegotiationEffect.ArmDeadline(TimeSpan.FromSeconds(10)), start.Effects[1]);
         var closing = Closing(initiator.Advance(start.Next, Deadline));
         Assert.Equal(RejectCode.TimedOut, closing.Why.Code);
-        Assert.Equal(redial, closing.Redial);
     }
 
     private static MuxFrame[] NotAnInterest =>
@@ -77,7 +73,7 @@ public class TopicNegotiationTests
     [Fact]
     public void The_dialling_side_closes_a_connection_if_the_next_frame_does_not_answer_its_request_to_sync_an_object() => Assert.All(NotTheAnswer, frame =>
     {
-        var initiator = new InitiatorNegotiation("T", PeerKind.Native);
+        var initiator = new InitiatorNegotiation("T");
         Assert.Equal(RejectCode.UnexpectedMessage, Closing(initiator.Advance(initiator.Start().Next, Frame(frame))).Why.Code);
     });
 
@@ -108,7 +104,7 @@ public class TopicNegotiationTests
     public void Random_frames_never_make_the_negotiation_of_which_object_to_sync_throw()
     {
         var random = new Random(106);
-        var initiator = new InitiatorNegotiation("T", PeerKind.Original);
+        var initiator = new InitiatorNegotiation("T");
         var responder = new ResponderNegotiation();
         for (int i = 0; i < 10_000; i++)
         {

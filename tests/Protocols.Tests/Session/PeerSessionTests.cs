@@ -86,13 +86,15 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void The_first_frame_to_a_TypeScript_peer_is_delayed_after_handshake_message_3()
+    public void Frames_to_a_TypeScript_peer_are_delayed_only_after_the_first_accept()
     {
         var pair = new SessionPair([A, B], [A, B], PeerKind.Original);
         pair.Pass(1);
         Assert.Equal([A, B], pair.Dialler.Joined.Order().Intersect([A, B]).OrderBy(t => t == B));
         var dialler = pair.Dialler.TimesOf<SessionEffect.Send>().ToArray();
-        Assert.Equal([TimeSpan.Zero, TimeSpan.Zero, HandshakeLimits.FirstFrameHold], dialler[..3]);   // message 1, message 3, the interest
+        Assert.Equal([TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero], dialler[..3]);   // message 1, message 3, the interest
+        var listener = pair.Listener.TimesOf<SessionEffect.Send>().ToArray();
+        Assert.Equal([TimeSpan.Zero, TimeSpan.Zero, NegotiationLimits.AcceptHold], listener[..3]);   // message 2, the accept of each object
         Assert.True(pair.Listener.Session.TrySend(A, "x"u8, null));
         Assert.DoesNotContain(pair.Dialler.All<SessionEffect.Entered>(), e => e.Phase == SessionPhase.Greeting);
     }
@@ -114,10 +116,11 @@ public sealed class PeerSessionTests
     {
         foreach (bool comes in new[] { true, false })
         {
-            var pair = new SessionPair([A], [], kind);
+            var pair = new SessionPair([A], [], kind, listenerAdmits: kind == PeerKind.Native);
             pair.Listener.Fetchable.Add(A);
             pair.Listener.Topics.Clear();
             if (kind == PeerKind.Native) pair.Dialler.Session.OnTopicsChanged([A], pair.Now);
+            else pair.Listener.Admit(pair.Now);
             pair.Pass(1);
             Assert.Equal([new SessionEffect.AskRelay(A)], pair.Listener.All<SessionEffect.AskRelay>());
             Assert.Empty(pair.Dialler.Joined);

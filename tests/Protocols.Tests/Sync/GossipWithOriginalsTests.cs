@@ -82,77 +82,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void A_TypeScript_peer_that_ignores_an_announcement_is_prompted_with_older_and_then_invented_history_heads()
-    {
-        var host = new Host(PeerCopy.Linear(5));
-        var peer = host.Join("original", PeerKind.Original);
-        var has = PeerCopy.Linear(2).Frontier();
-        host.Hear(peer, has);
-        host.Sent(peer);
-        host.Pass(TimeSpan.FromSeconds(2.6));
-        Assert.Equal(has.Frontier, host.Sent<SyncMessage.NewFrontier>(peer).Frontier);
-
-        host.Pass(TimeSpan.FromSeconds(1));
-        var told = host.Sent(peer).OfType<SyncMessage.NewFrontier>().ToArray();
-        Assert.Equal(2, told.Length);
-        var invented = Assert.Single(told[0].Frontier);
-        Assert.False(host.Replica.Contains(invented));
-        Assert.Equal(Position.Of(invented, host.Replica.Entries.ElementAt(3), host.Replica.Frontier[0]), told[1].Frontier);
-
-        // That takes up its other peers for as long as it stands: until it asks us.
-        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, told[1].Frontier, has.Frontier, MaxHeaders: 1_024, AutoPayload: false));
-        Assert.Equal(host.Replica.Frontier, host.Sent<SyncMessage.NewFrontier>(peer).Frontier);
-    }
-
-    /// <summary>It would ask its other peers for it for ever.</summary>
-    [Fact]
-    public void An_invented_history_head_announced_to_a_TypeScript_peer_is_always_withdrawn()
-    {
-        var (host, peer, has) = Called();
-        host.Pass(TimeSpan.FromSeconds(0.6));
-        Assert.Equal(has.Frontier, host.Sent<SyncMessage.NewFrontier>(peer).Frontier);   // no answer: what it has, and another try later
-
-        (host, peer, has) = Called();
-        for (int i = 0; i < 100; i++) host.Hear(peer, "nonsense"u8.ToArray());
-        Assert.True(host.ChargeOf(peer) >= SyncSettings.Default.ChargeMax);
-        host.Pass(TimeSpan.FromSeconds(0.6));
-        Assert.Equal(has.Frontier, host.Sent<SyncMessage.NewFrontier>(peer).Frontier);   // also when it is told nothing else any more
-
-        (host, _, _) = Called();
-        Assert.False(host.Sync.IsIdle);   // nor does the object go to sleep now
-        host.Pass(TimeSpan.FromSeconds(10));
-        Assert.True(host.Sync.IsIdle);
-    }
-
-    private static (Host Host, PeerId Peer, SyncMessage.NewFrontier Has) Called()
-    {
-        var host = new Host(PeerCopy.Linear(5));
-        var peer = host.Join("original", PeerKind.Original);
-        var has = PeerCopy.Linear(2).Frontier();
-        host.Hear(peer, has);
-        while (!host.Sent(peer).OfType<SyncMessage.NewFrontier>().Any(m => !m.Frontier.All(host.Replica.Contains))) host.Pass(TimeSpan.FromMilliseconds(10));
-        return (host, peer, has);
-    }
-
-    [Fact]
-    public void Payloads_that_a_TypeScript_peer_does_not_confirm_are_sent_once_more()
-    {
-        var host = new Host(PeerCopy.Linear(5));
-        var peer = host.Join("original", PeerKind.Original);
-        var has = PeerCopy.Linear(2).Frontier();
-        host.Hear(peer, has);
-        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, has.Frontier, MaxHeaders: 1_024, AutoPayload: true));
-        host.Pass(TimeSpan.FromSeconds(0.4));
-        var payloads = host.Sent(peer).OfType<SyncMessage.PayloadMsg>().ToArray();
-        Assert.Equal([0, 1, 2], payloads.Select(m => m.Sequence));
-        host.Pass(TimeSpan.FromSeconds(2.3));
-        Assert.Equal(payloads.Select(m => m.Hash), host.Sent(peer).OfType<SyncMessage.PayloadMsg>().Where(m => m.RequestId == "r").Select(m => m.Hash));
-        host.Pass(TimeSpan.FromSeconds(60));
-        Assert.Empty(host.Sent(peer).OfType<SyncMessage.PayloadMsg>());
-    }
-
-    [Fact]
-    public void A_TypeScript_peer_that_never_fetches_gets_a_bounded_number_of_prompts_and_no_penalty()
+    public void A_TypeScript_peer_that_never_fetches_gets_a_bounded_number_of_announcements_and_no_penalty()
     {
         var host = new Host(PeerCopy.Linear(5));
         var peer = host.Join("original", PeerKind.Original);
@@ -164,7 +94,7 @@ public class GossipWithOriginalsTests
         Assert.Equal(0, host.ChargeOf(peer));
     }
 
-    /// <summary>A newer one would not ask for it again before it hears a frontier.</summary>
+    /// <summary>It would not ask for it again before it hears a frontier.</summary>
     [Fact]
     public void A_TypeScript_peer_that_requested_a_missing_entry_is_sent_the_heads_again_when_the_entry_arrives()
     {
@@ -198,7 +128,6 @@ public class GossipWithOriginalsTests
     [Fact]
     public void A_TypeScript_peer_gets_no_new_request_for_entry_headers_while_payloads_are_outstanding()
     {
-        // It begins them 100 ms after the headers, and then drops the rest of a walk that was asked for in between.
         var copy = PeerCopy.Linear(3);
         var host = new Host();
         var peer = host.Join("original", PeerKind.Original);
@@ -211,8 +140,6 @@ public class GossipWithOriginalsTests
 
         host.Hear(peer, new SyncMessage.PayloadResponseMeta(walk, 3));
         host.ServePayloads(peer, copy, walk, copy.Entries.Skip(1).Take(3));
-        Assert.Empty(host.Sent(peer).OfType<SyncMessage.HeaderRequest>());   // nor before its clock has ticked once more
-        host.Pass(SyncSettings.Default.OriginalWalkGap);
         Assert.Equal(copy.Frontier, host.Sent<SyncMessage.HeaderRequest>(peer).Start);
     }
 

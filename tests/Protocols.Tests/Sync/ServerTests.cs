@@ -85,20 +85,14 @@ public class ServerTests
     }
 
     [Fact]
-    public void A_TypeScript_peer_gets_large_batches_of_entry_headers_and_payloads_in_delayed_bursts()
+    public void A_TypeScript_peer_gets_large_batches_of_entry_headers_and_then_the_payloads()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(1_100), kind: PeerKind.Original);
         host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], MaxHeaders: 5_000, AutoPayload: true));
         var sent = host.Sent(peer);
         Assert.Equal([1_024, 77], sent.OfType<SyncMessage.HeaderBatch>().Select(b => b.Headers.Count));
         Assert.Equal(1_101, sent.OfType<SyncMessage.HeaderBatch>().Sum(b => b.Headers.Count));
-        Assert.Empty(sent.OfType<SyncMessage.PayloadResponseMeta>());
-        host.Pass(TimeSpan.FromMilliseconds(99));
-        Assert.Empty(host.Sent(peer));
-        host.Pass(TimeSpan.FromMilliseconds(1));
-        Assert.Equal(1_024, host.Sent(peer).OfType<SyncMessage.PayloadMsg>().Count());
-        host.Pass(TimeSpan.FromMilliseconds(100));
-        Assert.Equal(1_101 - 1_024, host.Sent(peer).OfType<SyncMessage.PayloadMsg>().Count());
+        Assert.Equal(1_101, sent.OfType<SyncMessage.PayloadMsg>().Count());
     }
 
     [Fact]
