@@ -59,7 +59,6 @@ internal static class CommandTable
         ["block"] = new(BlockCommands.Block, StoreUse.Served, HelpGroup.Network),
         ["unblock"] = new(BlockCommands.Unblock, StoreUse.Served, HelpGroup.Network),
         ["claim"] = new(ClaimCommand.Make, StoreUse.Served, HelpGroup.Network),
-        ["original"] = new(OriginalCommand.Make, StoreUse.Served, HelpGroup.Network),
 
         ["relay"] = new(() => RelayCommand.Make(Program.ResolveForwarded), StoreUse.ServedOrCopy, HelpGroup.Servers)
         {

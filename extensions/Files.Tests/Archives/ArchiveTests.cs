@@ -126,13 +126,13 @@ public sealed class ArchiveTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task An_archive_keeps_the_TypeScript_version_of_an_object_and_an_unknown_version_is_refused()
     {
-        foreach (string rules in new[] { "662b96b", "662b96b?", "d3c0937" })
+        foreach (string rules in new[] { "v0.1.0", "662b96b", "662b96b?", "d3c0937" })
         {
-            var spelling = rules.StartsWith('6') ? Hhs.Model.Spelling.Rfc8785 : Hhs.Model.Spelling.D3c0937;
+            var spelling = rules != "d3c0937" ? Hhs.Model.Spelling.Rfc8785 : Hhs.Model.Spelling.D3c0937;
             var create = Entry.Make(SetPayloads.Create(new SetOptions { Seed = rules }), Position.Empty, spelling);
             var add = Entry.Make(SetPayloads.Add("one\ntwo"), [create.Hash], spelling);
             string old = Archive(create.Hash.ToString(), create, add), named = old.Replace($"{create.Hash}\"}}\n", $"{create.Hash}\",\"rules\":\"{rules}\"}}\n", StringComparison.Ordinal);
-            Assert.Equal((2, rules), await AgainAsync(named));
+            Assert.Equal((2, rules == "d3c0937" ? rules : "v0.1.0"), await AgainAsync(named));
             Assert.Equal((2, "d3c0937"), await AgainAsync(old));   // An archive that names no rules has the oldest.
 
             await File.WriteAllBytesAsync(At("later.hhs"), Pack(named.Replace($":\"{rules}\"}}", ":\"0123456\"}", StringComparison.Ordinal)));

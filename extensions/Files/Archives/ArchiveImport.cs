@@ -78,7 +78,7 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
                 // Archives from earlier releases do not, because those releases knew only one rule set, named D3c0937.
                 // The rules matter only for data types that are shared with the TypeScript implementation.
                 _rules = line.Text(ArchiveExport.Rules) ?? RuleSet.D3c0937.Name;
-                if (!RuleSetResolver.IsSupported(_rules))
+                if (!StoredRuleSet.IsSupported(_rules))
                     throw new InvalidDataException("an object follows rules that are not known here: install a newer release");
                 _objects.Add(new(id, line.Text(ArchiveExport.Name), 0, 0));
             }

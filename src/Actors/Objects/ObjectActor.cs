@@ -63,7 +63,6 @@ internal sealed class ObjectActor : HandlerActor, IWithTimers, IWithUnboundedSta
     // The Stopwatch timestamp at which this object last began to look for another object that it depends on. It is used to time out that search.
     private long _searchStarted;
     private int _partFollowers;   // The number of peers that sync a partial copy of this object, as last reported to the metrics.
-    private bool _mustReload;
     private volatile bool _isDiskFull;   // True from a commit that a full disk has refused until the next commit of a group.
     private long _lastUsed = Stopwatch.GetTimestamp();
     private bool _hasReportedGrowth, _releasing;
@@ -273,7 +272,6 @@ internal sealed class ObjectActor : HandlerActor, IWithTimers, IWithUnboundedSta
     {
         ReceiveWriting();
         ReceiveReferences();
-        ReceiveRuleChanges();
         ReceivePassivation();
         ReceiveGroup();
         Receive<Terminated>(terminated =>
@@ -508,7 +506,6 @@ internal sealed class ObjectActor : HandlerActor, IWithTimers, IWithUnboundedSta
         _machine.Stored(entries);
         _machine.Local.Deliveries.SaveIfDue();
         StopIfReleased();
-        ReloadIfStored();
     }
 
     // The store fences only entries. For a setting that needs the same guarantee, this check fails like a fenced write.
@@ -616,37 +613,6 @@ internal sealed class ObjectActor : HandlerActor, IWithTimers, IWithUnboundedSta
         else if (Replica.Log.Count == 0) _gossip.Tell(GossipActor.Fetch.Instance);
     }
 
-    // Versions of the TypeScript implementation have different validation rules.
-    // If the object's log does not show its version, the user can choose one. This method saves that choice and restarts the actor.
-    // The restart reloads the object with the new rules, and lets peers resend entries that the old rules refused.
-
-    private void ReceiveRuleChanges()
-    {
-        Receive<ObjectProtocol.ShareWith>(share =>
-        {
-            if (_machine.Local.WhyNotShared(share.Original) is { } why)
-            {
-                Sender.Tell(new ObjectProtocol.Refused(why));
-                return;
-            }
-            ReplicaStorage.SaveOriginalVersion(_services.Journal, _id, share.Original);
-            // Queue the restart before replying, so that the caller's next message is handled with the newly chosen validation rules.
-            Self.Tell(Reload.Instance);
-            Sender.Tell(new ObjectProtocol.Applied(_id));
-        });
-        Receive<Reload>(_ =>
-        {
-            (_mustReload, _stopReason) = (true, new(RejectCode.Declined, "the object is shared with another TypeScript version from now on"));
-            _machine.Close();
-            ReloadIfStored();
-        });
-    }
-
-    private void ReloadIfStored()
-    {
-        if (_mustReload && IsAllStored) throw new ReloadException();
-    }
-
     // Handles requests to stop. Passivation has two steps, and happens only if the object is idle.
     // First the child actor that syncs with peers hands them over to the PassivationActor. Then this actor stops.
 
@@ -736,11 +702,6 @@ internal sealed class ObjectActor : HandlerActor, IWithTimers, IWithUnboundedSta
         public bool AffectsWholeStore => Fault is not (JournalFault.MissingPredecessor or JournalFault.Fenced);
     }
 
-    /// <summary>
-    /// Thrown to restart the actor, so that it reloads the object. It is thrown only after all accepted entries are stored, so the restart loses nothing.
-    /// </summary>
-    internal sealed class ReloadException : Exception;
-
     private sealed record Opened(Epoch Epoch, Replica Replica, bool IsFrozen);
 
     private sealed record OpenFailed(Exception Cause);
@@ -775,11 +736,6 @@ internal sealed class ObjectActor : HandlerActor, IWithTimers, IWithUnboundedSta
     private sealed record FollowAgain
     {
         public static readonly FollowAgain Instance = new();
-    }
-
-    private sealed record Reload
-    {
-        public static readonly Reload Instance = new();
     }
 
     // The smallest batch whose signatures are checked in parallel. For fewer entries, waking other threads costs more time than it saves.

@@ -99,11 +99,6 @@ internal sealed class ObjectsActor : HandlerActor, IWithTimers, IObjectRegistry
         // An object that is being released is moving to another cluster node. If it fails, it must be stopped and not restarted on this node.
         bool isReleased = _active.Find(Sender) is { } one && _ownership?.IsReleasing(one.Id) == true;
         if (failure is ObjectActor.NotStoredException { IsTransient: true }) return isReleased ? Directive.Stop : Directive.Restart;
-        if (failure is ObjectActor.ReloadException)
-        {
-            if (_active.Find(Sender) is { } again) Self.Tell(new ObjectsProtocol.StaysAwake(again.Id));
-            return Directive.Restart;
-        }
         if (failure is not ObjectActor.NotStoredException { AffectsWholeStore: true }) _log.Error(failure, "Object {0} failed", Sender.Path.Name);
         // If the passivation actor has failed, let it resume.
         // A restart would lose its list of objects and peers, which came in messages that nobody would send again.
@@ -561,7 +556,7 @@ internal sealed class ObjectsActor : HandlerActor, IWithTimers, IObjectRegistry
             ChildRestartStats stats,
             IReadOnlyCollection<ChildRestartStats> children)
         {
-            bool isFailure = cause is not (ObjectActor.NotStoredException { IsTransient: true } or ObjectActor.ReloadException);
+            bool isFailure = cause is not ObjectActor.NotStoredException { IsTransient: true };
             if (restart && !isFailure) RestartChild(child, cause, suspendFirst: false);
             else base.ProcessFailure(context, restart, child, cause, stats, children);
         }

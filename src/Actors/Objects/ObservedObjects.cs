@@ -72,16 +72,11 @@ internal sealed class ObservedObjects(ObjectServices services) : IForeignObjects
             return true;
         }
         var keys = new TagCode.KeyPool();
-        bool namesRules = false;
         foreach (var entry in newEntries)
         {
             if (copy.Log.Contains(entry.Entry)) continue;
-            var tags = ReplicaStorage.DecodeTags(id, entry.Header, entry.Tags, keys);
-            copy.Log.Append(entry.Header, tags);
-            namesRules |= RuleSetResolver.FindInTags(tags) is not null;
+            copy.Log.Append(entry.Header, ReplicaStorage.DecodeTags(id, entry.Header, entry.Tags, keys));
         }
-        // One of the new entries names the validation rules that the object uses. The copy may have been built with other rules, so reload it.
-        if (namesRules) Load(id);
         return true;
     }
 

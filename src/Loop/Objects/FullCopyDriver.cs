@@ -96,8 +96,7 @@ internal sealed class FullCopyDriver : ObjectDriver
         // A Take request imports existing entries. Register the call as a writer in the next commit, so that the call fails if the store
         // refuses those entries.
         if (message is ObjectProtocol.Take) Objects.OnWritten(this, [], sender);
-        if (message is ObjectProtocol.ShareWith(var original)) Respond(sender, (object?)Objects.ShareWith(this, original) ?? new ObjectProtocol.Applied(Id));
-        else base.Handle(message, sender);
+        base.Handle(message, sender);
     }
 
     public override int CountUndelivered()

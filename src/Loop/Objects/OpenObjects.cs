@@ -243,19 +243,6 @@ internal sealed class OpenObjects(
         return null;
     }
 
-    /// <summary>
-    /// Keeps an object compatible with the given release of the TypeScript implementation.
-    /// Call it when the release cannot be inferred from the object's log. Returns the error, or null on success.
-    /// </summary>
-    public ObjectProtocol.Refused? ShareWith(FullCopyDriver driver, string original)
-    {
-        if (Commit() is { } failed) return new(failed);
-        if (driver.Local.WhyNotShared(original) is { } reason) return new(reason);
-        if (TryStore(() => ReplicaStorage.SaveOriginalVersion(journal, driver.Id, original)) is { } storeError) return new(storeError);
-        Reload(driver, new(RejectCode.Declined, "the object is shared with another TypeScript version from now on"));
-        return null;
-    }
-
     /// <summary>Loads an object again after entries of its stored log were replaced. The caller moves the subscribers.</summary>
     /// <param name="old">The open object. All its entries must have been stored.</param>
     /// <param name="added">The new entries.</param>

@@ -19,8 +19,7 @@ namespace Hhs.Model;
 /// The log only grows. Entries that are loaded from the local store are trusted and are not validated again.
 /// </para>
 /// <para>
-/// Neighbours: <see cref="ReplicatedObject"/> has the type's validation rules and views. For the types that are shared with
-/// the TypeScript version, <c>RuleSetResolver</c> finds out which version's rules apply. <c>LocalObject</c> writes to a replica.
+/// Neighbours: <see cref="ReplicatedObject"/> has the type's validation rules and views. <c>LocalObject</c> writes to a replica.
 /// </para>
 /// Source: docs/protocol/entries.md#admission.
 /// </remarks>
@@ -28,7 +27,6 @@ internal sealed class Replica
 {
     private readonly ObjectScope _scope;
     private readonly TypeRegistry _types;
-    private readonly RuleSetResolver _rules;
     private readonly List<int> _respelled = [];
     private Entry? _lastValid;   // The last entry that passed Check. Validity depends only on an entry's history, so it cannot be lost.
 
@@ -47,7 +45,6 @@ internal sealed class Replica
             Nonces = nonces is null ? null : new(nonces),
             PartialData = partialData,
         };
-        _rules = new(this, _scope, types);
     }
 
     /// <summary>The log of validated entries.</summary>
@@ -65,33 +62,14 @@ internal sealed class Replica
     /// </summary>
     public IEnumerable<ContentHash> References => Log.TagValues(ReplicatedObject.ObservesKey).Select(tag => tag.ValueAsHash!.Value);
 
-    /// <summary>The rules for hashing, signing and validating entries that the object currently follows.</summary>
+    /// <summary>The rules for hashing, signing and validating entries that the object follows.</summary>
     internal RuleSet Rules => _scope.Rules;
 
-    /// <summary>
-    /// True if it is certain which hashing and validation rules the object follows, because an entry has revealed them or the caller has
-    /// chosen them. False while the rules are only assumed.
-    /// </summary>
-    internal bool IsRuleSetDecided => _scope.IsRuleSetDecided;
+    /// <summary>The rule set for an <c>hhs/*</c> object, or null for the registry's default. Set it before the first entry is added.</summary>
+    internal RuleSet? ChosenRules { get; set; }
 
-    /// <inheritdoc cref="RuleSetResolver.Chosen"/>
-    internal RuleSet? ChosenRules
-    {
-        get => _rules.Chosen;
-        set => _rules.Chosen = value;
-    }
-
-    /// <summary>
-    /// The name of the object's hashing and validation rules, in the form in which it is stored.
-    /// A trailing "?" means that the rules are only assumed. Null for data types that are not shared with the TypeScript implementation.
-    /// </summary>
-    internal string? StoredRuleSetName => Object is not null && RuleSet.IsTypeScriptType(Object.TypeId) ? _rules.StoredName : null;
-
-    /// <summary>
-    /// The form of canonical JSON that this object requires for payload hashes. Null if both forms are accepted.
-    /// That applies to an unknown data type of the TypeScript implementation (<c>hhs/*</c>).
-    /// </summary>
-    internal Spelling? Spelling => Object is OpaqueObject && RuleSet.IsTypeScriptType(Object.TypeId) ? null : Rules.Spelling;
+    /// <summary>The name of the object's rule set. Null for data types that are not shared with the TypeScript implementation.</summary>
+    internal string? StoredRuleSetName => Object is not null && RuleSet.IsTypeScriptType(Object.TypeId) ? Rules.Name : null;
 
     /// <summary>
     /// The ascending numbers of the entries that need RFC 8785 canonical JSON. This library's default form would give their payloads a different hash.
@@ -139,16 +117,22 @@ internal sealed class Replica
     }
 
     /// <summary>Loads a replica from a log that has already been restored.</summary>
+    /// <remarks><c>findNamedRules</c> returns the rule set that the user has named. It is called only if the log has no final one.</remarks>
     internal static Replica Reopen(
         ContentHash id,
         DagLog log,
         IPayloadSource payloads,
         TypeRegistry types,
         IForeignObjects? foreign,
-        IRandomSource? nonces)
+        IRandomSource? nonces,
+        Func<RuleSet?>? findNamedRules = null)
     {
         var replica = new Replica(id, log, payloads, types, foreign, nonces);
-        if (replica.Log.Count == 0) return replica;
+        if (log.Count == 0)
+        {
+            replica.ChosenRules = findNamedRules?.Invoke();
+            return replica;
+        }
         var create = payloads.PayloadOf(id);
         string typeId = create.Text("type") ?? "";
         // If the object's data type was unknown when the object was stored, keep treating the object as opaque data, even if the type is
@@ -161,7 +145,9 @@ internal sealed class Replica
         if (RuleSet.IsTypeScriptType(typeId))
         {
             replica._respelled.AddRange(log.EntriesWith(RespelledTag));
-            replica._rules.RestoreFromLog(isTypeKnown: type is not OpaqueType);
+            string name = type is OpaqueType ? RuleSet.Newest.Name : StoredRuleSet.FindIn(log);
+            var named = StoredRuleSet.IsAssumed(name) ? findNamedRules?.Invoke() : null;
+            replica._scope.Rules = named ?? StoredRuleSet.Parse(name);
         }
         replica.Object = type.Open(replica._scope, create);
         return replica;
@@ -187,24 +173,23 @@ internal sealed class Replica
         TypeRegistry types, IForeignObjects? foreign, IRandomSource? nonces, string? rules = null)
     {
         var replica = new Replica(create.Hash, new(), payloads, types, foreign, nonces, partialData);
-        replica.ImportRules(rules);
         if (create.Payload is not Literal.Map payload || !types.TryGet(payload.Text("type") ?? "", out var type))
             throw new InvalidDataException("the type of the object is not known here");
         if (type.CheckCreate(payload, types, null) is { } why) throw new InvalidDataException(why.Detail);
-        replica._rules.Initialize(create, isDecided: !RuleSet.IsTypeScriptType(type.TypeId));
+        replica._scope.Rules = types.RulesRevealedBy(create, rules is null ? null : StoredRuleSet.Parse(rules));
         storePayload(create.Hash, payload);
         replica.Object = type.Open(replica._scope, payload);
-        if (replica._rules.SnapshotUsesOtherSpelling(partialData))
-        {
-            replica._scope.Rules = RuleSet.TypeScriptVersions.Last(rules => rules.Spelling != replica.Rules.Spelling);
-            replica.Object = type.Open(replica._scope, payload);
-        }
         PartialCopyLog.Initialize(replica.Object, tips, partialData, storePayload);
         return replica;
     }
 
     /// <summary>Validates an entry, and appends it to the log if it is valid.</summary>
-    public Judgement Admit(Entry entry)
+    public Judgement Admit(Entry entry) => Judge(entry, isImport: false);
+
+    /// <summary>Like <see cref="Admit"/>, for an entry of an archive. It may have a spelling that earlier releases stored, and peers may not send.</summary>
+    internal Judgement AdmitImported(Entry entry) => Judge(entry, isImport: true);
+
+    private Judgement Judge(Entry entry, bool isImport)
     {
         if (Log.Contains(entry.Hash)) return new Judgement.Known();
         // Find out which form of canonical JSON the entry was hashed in.
@@ -212,7 +197,7 @@ internal sealed class Replica
         if (Rules != RuleSet.Native) _scope.ValidatingSpelling = entry.RevealedSpelling;
         try
         {
-            return Validate(entry);
+            return Validate(entry, isImport);
         }
         finally
         {
@@ -221,7 +206,7 @@ internal sealed class Replica
     }
 
     /// <summary>Validates an entry without appending it. Returns null if <see cref="Admit"/> would append it, and otherwise its result.</summary>
-    /// <remarks>Only for a full copy of one of this library's own data types, whose rules no entry can change.</remarks>
+    /// <remarks>Only for a full copy of one of this library's own data types.</remarks>
     /// <param name="entry">The entry.</param>
     /// <param name="verified">The entry's signature if the caller has verified it, and otherwise null.</param>
     internal Judgement? Check(Entry entry, SignatureClaim? verified)
@@ -230,77 +215,40 @@ internal sealed class Replica
         if (CheckBounds(entry) is { } outOfBounds) return new Judgement.Refused(outOfBounds);
         if (!Log.TryVersion(entry.Header.PrevEntryHashes, out var at)) return WaitFor(Log.MissingOf(entry.Header.PrevEntryHashes));
         _scope.VerifiedSignatures.Extra = verified;
-        var notAdmitted = CheckOperation(entry, at);
+        var notAdmitted = CheckOperation(entry, at, isImport: false);
         if (notAdmitted is null) _lastValid = entry;
         return notAdmitted;
     }
 
-    /// <inheritdoc cref="RuleSetResolver.Import"/>
-    internal void ImportRules(string? storedName) => _rules.Import(storedName);
-
-    /// <inheritdoc cref="RuleSetResolver.Assume"/>
-    internal void Assume(RuleSet rules, bool isExplicit = false) => _rules.Assume(rules, isExplicit);
-
-    /// <summary>
-    /// Assumes that this object follows the same hashing and signing rules as the object that stores its permissions.
-    /// The first local write is then signed in the same format as the permissions.
-    /// </summary>
-    internal void AssumeRulesOfPermissions()
+    private Judgement Validate(Entry entry, bool isImport)
     {
-        if (Object?.ObservedRules is { } rules) Assume(rules);
-    }
-
-    /// <summary>Switches to other hashing and validation rules, and replaces <see cref="Object"/> with an instance that follows them.</summary>
-    internal void SwitchRules(RuleSet rules)
-    {
-        _scope.Rules = rules;
-        if (_types.TryGet(Object!.TypeId, out var type)) Object = type.Open(_scope, _scope.PayloadOf(0));
-    }
-
-    private Judgement Validate(Entry entry)
-    {
-        if (Object is null && entry.Header.PrevEntryHashes.Count == 0) return AdmitCreate(entry);
+        if (Object is null && entry.Header.PrevEntryHashes.Count == 0) return AdmitCreate(entry, isImport);
         if (Object is not null && CheckBounds(entry) is { } outOfBounds) return new Judgement.Refused(outOfBounds);
         if (Log.MissingOf(entry.Header.PrevEntryHashes) is { Count: > 0 } missing) return WaitFor(missing);
         if (!Log.TryVersion(entry.Header.PrevEntryHashes, out var at)) return WaitFor(entry.Header.PrevEntryHashes);
         if (_scope.PartialData?.CanApply(entry.Payload) == false) return WaitFor(entry.Header.PrevEntryHashes);
-        var assumed = Rules;
-        bool decidesRules = _rules.TryDecide(entry);
-        var why = CheckOperation(entry, at);
-        if (decidesRules && _scope.PartialData is not null)
-        {
-            // This replica starts from a snapshot, and lacks the earlier entries.
-            // One of them may already have settled the object's validation rules. So this entry must wait if its validity depends on the rules.
-            bool dependsOnRules = assumed != Rules
-                || entry.SpellingDifference != 0
-                || Object!.IsVersionSpecific((Literal.Map)entry.Payload);
-            if (dependsOnRules) why = WaitFor(entry.Header.PrevEntryHashes);
-        }
-        if (why is { } notAdmitted)
-        {
-            // Undo the switch to other validation rules, because only an accepted entry may change them.
-            if (assumed != Rules) SwitchRules(assumed);
-            return notAdmitted;
-        }
-        var tags = Object!.Describe((Literal.Map)entry.Payload, entry.Hash);
-        if (!decidesRules) return Append(entry, tags);
-        _scope.IsRuleSetDecided = true;
-        return Append(entry, tags.Append(new(RuleSetResolver.TagKey, Rules.Name)));
+        return CheckOperation(entry, at, isImport) ?? Append(entry, Object!.Describe((Literal.Map)entry.Payload, entry.Hash));
     }
 
-    private Judgement? CheckOperation(Entry entry, DagVersion at)
+    private Judgement? CheckOperation(Entry entry, DagVersion at, bool isImport)
     {
         if (ReferenceEquals(entry, _lastValid)) return null;
+        if (CheckSpelling(entry, isImport) is { } wrongSpelling) return new Judgement.Refused(wrongSpelling);
         var verdict = Object!.CheckEntry(entry, at);
-        // The object's form of canonical JSON may still be only assumed, and this entry may change it once its dependency arrives.
-        // So let a waiting entry wait, without checking its form yet.
         if (verdict is Verdict.Waiting(var on)) return new Judgement.Waiting([on]);
-        if (entry.CheckSpelling(Spelling) is { } wrongSpelling) return new Judgement.Refused(wrongSpelling);
         return verdict is Verdict.Refused(var why) ? new Judgement.Refused(why) : null;
     }
 
+    // Earlier releases stored unescaped control characters in any TypeScript object, and either spelling in one of an unknown type.
+    private Reject? CheckSpelling(Entry entry, bool isImport)
+    {
+        bool mayHaveBeenStored = isImport && Rules != RuleSet.Native
+            && (Object is null or OpaqueObject || entry.SpellingDifference.HasFlag(TextDifference.Escapes));
+        return mayHaveBeenStored ? null : entry.CheckSpelling(Rules.Spelling);
+    }
+
     // Validates and appends the object's first entry, which has no predecessors and whose hash must be the object's id.
-    private Judgement AdmitCreate(Entry entry)
+    private Judgement AdmitCreate(Entry entry, bool isImport)
     {
         if (entry.Hash != Id)
             return Refuse(RejectCode.InvalidOperation, "the first entry of an object must be the create entry whose hash is the object's id");
@@ -314,20 +262,15 @@ internal sealed class Replica
         IReplicatedType? type = _types.TryGet(typeId, out var registeredType) ? registeredType : null;
         if (type is null && _types.RelaysUnknown) type = new OpaqueType(typeId);
         if (type is null) return Refuse(RejectCode.Unsupported, $"unknown type '{Reject.Excerpt(typeId)}'");
-        bool isTypeScriptType = RuleSet.IsTypeScriptType(typeId);
-        _rules.Initialize(entry, isDecided: !isTypeScriptType || registeredType is null);
-        if (!isTypeScriptType && entry.CheckSpelling(Hhs.Model.Spelling.Ours) is { } wrongSpelling)
-            return new Judgement.Refused(wrongSpelling);
+        _scope.Rules = _types.RulesRevealedBy(entry, ChosenRules);
+        // In the create payload of a known TypeScript type, the order of arrays has no meaning. So both spellings are safe there.
+        bool isKnownTypeScriptType = RuleSet.IsTypeScriptType(typeId) && registeredType is not null;
+        if (!isKnownTypeScriptType && CheckSpelling(entry, isImport) is { } wrongSpelling) return new Judgement.Refused(wrongSpelling);
         if (CheckBounds(entry) is { } outOfBounds) return new Judgement.Refused(outOfBounds);
         if (type.CheckCreate(create, _types, null) is { } why) return new Judgement.Refused(why);
         Object = type.Open(_scope, create);
-        // This object must follow the same hashing and signing rules as the object that stores its permissions.
-        // Those rules may differ from the caller's choice, so treat the choice as only an assumption.
-        if (isTypeScriptType && Object.References.Count > 0) _scope.IsRuleSetDecided = false;
         var tags = Object.TagsOfCreate();
-        if (isTypeScriptType && registeredType is not null)
-            return Append(entry, tags.Append(new(RuleSetResolver.TagKey, _rules.StoredName)));
-        return Append(entry, tags);
+        return Append(entry, isKnownTypeScriptType ? tags.Append(new(StoredRuleSet.TagKey, Rules.Name)) : tags);
     }
 
     private Reject? CheckBounds(Entry entry) =>

@@ -30,15 +30,15 @@ public static class CanonicalJson
     /// </summary>
     /// <remarks>
     /// If <paramref name="spelling"/> is null, any form is accepted. Use that for entries that were already validated.
-    /// The TypeScript implementation has an old and a new form.
-    /// If the literal has characters that need escaping, these two forms are interchangeable: a hash in either form is accepted.
+    /// <see cref="Spelling.D3c0937"/> also accepts the form of RFC 8785, if the literal has control characters.
     /// </remarks>
     internal static bool IsHashOf(ContentHash hash, Literal literal, Spelling? spelling = null)
     {
         if (Hash(literal, spelling ?? Spelling.Ours) == hash) return true;
-        if (spelling == Spelling.Ours || SpellingDifferences.Of(literal) is not (not TextDifference.None and var difference)) return false;
-        if (spelling is not null && difference == TextDifference.Order) return false;
-        return Hash(literal, spelling == Spelling.Rfc8785 ? Spelling.D3c0937 : Spelling.Rfc8785) == hash;
+        if (spelling is Spelling.Ours or Spelling.Rfc8785) return false;
+        var difference = SpellingDifferences.Of(literal);
+        if (difference == TextDifference.None || (spelling is not null && difference == TextDifference.Order)) return false;
+        return Hash(literal, Spelling.Rfc8785) == hash;
     }
 
     /// <summary>Writes the text into a per-thread buffer. The result is valid only until the thread's next call.</summary>

@@ -4,14 +4,7 @@ namespace Hhs.Model;
 /// The variants of canonical JSON, the text over which hashes are computed.
 /// They differ in whether control characters are escaped, and in the item order of arrays with more than ten items.
 /// </summary>
-/// <remarks>
-/// <para>Old and new releases of the TypeScript implementation use different variants.
-/// So an object that is shared with them accepts both ways of writing control characters.
-/// That is safe, because both texts stand for the same value.</para>
-/// <para>The same tolerance would be unsafe for array order.
-/// Two different arrays could then have the same hash, and replicas could hold different data.
-/// So long arrays must use the order of the object's own variant. Source: docs/protocol/canonical-text.md#the-two-spellings.</para>
-/// </remarks>
+/// <remarks>Source: docs/protocol/canonical-text.md#the-two-spellings.</remarks>
 internal enum Spelling
 {
     /// <summary>
@@ -25,9 +18,6 @@ internal enum Spelling
     /// A peer may also hash the text with escaped control characters.
     /// </summary>
     D3c0937,
-    /// <summary>
-    /// The canonical JSON of RFC 8785, which the TypeScript implementation writes since commit 08a3cfd.
-    /// Arrays keep their order, and control characters are escaped. A received hash may also have been computed with unescaped control characters.
-    /// </summary>
+    /// <summary>The canonical JSON of RFC 8785, as in hhs3-ts v0.1.0. Arrays keep their order, and control characters are escaped.</summary>
     Rfc8785,
 }

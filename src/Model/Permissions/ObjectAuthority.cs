@@ -218,27 +218,6 @@ public sealed class ObjectAuthority
         return (_lastAuthorship = new(action, author, new(AuthorKey + action, author))).Tag;
     }
 
-    /// <summary>
-    /// The revision of the TypeScript implementation's rules that the capability object follows, whether detected or only assumed.
-    /// Null if the capability object is not available, or has this library's own type.
-    /// </summary>
-    internal RuleSet? ObservedRules => Find(out var caps) is null && caps.Scope.Rules != RuleSet.Native ? caps.Scope.Rules : null;
-
-    /// <summary>Detects which revision of the TypeScript implementation's rules this object follows. Returns null if that cannot be determined yet.</summary>
-    /// <remarks>
-    /// A top-level object follows the same revision as its capability object, if that revision is known.
-    /// In all other cases, the format of the payload's signature shows the revision. Only a creator's signature is trusted for that.
-    /// This suffices, because only creators can write until the revision is known.
-    /// A nested object follows its top-level object, so its own capability object tells nothing.
-    /// </remarks>
-    internal RuleSet? DetectRules(Literal.Map payload, Position prevEntryHashes)
-    {
-        if (Find(out var caps) is not null) return null;
-        if (_owner.Scope.Parent is null && caps.Scope.IsRuleSetDecided && ObservedRules is { } observed) return observed;
-        if (payload.Text(SignedPayload.Author) is not { } author || !caps.IsCreator(author) || !caps.TryGetKey(author, out var key)) return null;
-        return TypeScriptSignature.RulesOf(payload, key, _owner.Scope, prevEntryHashes);
-    }
-
     /// <inheritdoc cref="ReplicatedObject.IsAdministeredBy"/>
     internal bool IsAdministeredBy(KeyId key) => Rules.RefAdvanceCreators && Find(out var caps) is null && caps.IsCreator(key.ToString());
 

@@ -132,16 +132,6 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
 
     internal override Literal.Map SignAgainAt(Literal.Map payload, DagVersion at, SecretKey author) => Sign(payload, at, author);
 
-    /// <summary>
-    /// Detects from an operation's signature format which revision of the TypeScript implementation's rules this object follows.
-    /// Returns null unless a creator signed it, so that outsiders cannot influence the choice.
-    /// </summary>
-    internal override RuleSet? RulesRevealedBy(Literal.Map payload, Position prevEntryHashes)
-    {
-        if (Type.IsOurs || payload.Text(SignedPayload.Author) is not { } author || !Create.Creators.TryGetValue(author, out var key)) return null;
-        return TypeScriptSignature.RulesOf(payload, key, Scope, prevEntryHashes);
-    }
-
     internal override bool IsAdministeredBy(KeyId key) => Type.IsOurs && IsCreator(key.ToString());
 
     internal override SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes)

@@ -16,7 +16,6 @@ public sealed class ObjectScope
     private readonly IPayloadSource _payloads;
     private RuleSet? _rules;
     private Spelling? _validatingSpelling;
-    private bool _isRuleSetDecided = true;
 
     /// <summary>Creates the scope of a root object.</summary>
     public ObjectScope(ContentHash id, DagLog log, IPayloadSource payloads, TypeRegistry types, IForeignObjects foreign)
@@ -84,16 +83,6 @@ public sealed class ObjectScope
         set => _validatingSpelling = value;
     }
 
-    /// <summary>
-    /// True if it is known which version of the protocol rules the object follows, because an entry showed it or the caller chose it.
-    /// False while the version is only assumed.
-    /// </summary>
-    internal bool IsRuleSetDecided
-    {
-        get => _rules is null && Parent is not null ? Parent.IsRuleSetDecided : _isRuleSetDecided;
-        set => _isRuleSetDecided = value;
-    }
-
     /// <summary>Describes which data a partial copy holds. Null for a full copy.</summary>
     internal IPartialCopyExtent? PartialData { get; init; }
 
@@ -127,8 +116,7 @@ public sealed class ObjectScope
     /// <exception cref="InvalidOperationException">This is a nested object's scope. Apply the filter to the root object instead.</exception>
     public ObjectScope SeenThrough(Func<int, bool> isLive) =>
         Parent is null
-            ? new(Id, Log, _payloads, Types, Foreign) { IsLive = isLive, Nonces = Nonces, PartialData = PartialData,
-                Rules = Rules, IsRuleSetDecided = IsRuleSetDecided }
+            ? new(Id, Log, _payloads, Types, Foreign) { IsLive = isLive, Nonces = Nonces, PartialData = PartialData, Rules = Rules }
             : throw new InvalidOperationException("a nested object's entries cannot be filtered: call SeenThrough on the root object's scope");
 
     /// <summary>

@@ -114,31 +114,6 @@ public abstract class ReplicatedObject(ObjectScope scope)
     internal virtual bool IsAdministeredBy(KeyId key) => false;
 
     /// <summary>
-    /// Detects from an operation which version of the protocol rules the object follows. Returns null if the operation fits several versions.
-    /// </summary>
-    /// <remarks>
-    /// Releases of the TypeScript implementation follow different rules.
-    /// This method is called for their objects (types <c>hhs/*</c>) while the rules are still unknown.
-    /// Outsiders must not influence the choice. So the result is also null unless the author may make that choice, as a creator may.
-    /// </remarks>
-    internal virtual RuleSet? RulesRevealedBy(Literal.Map payload, Position prevEntryHashes) =>
-        UnwrapUpdate(payload, out var operation)?.RulesRevealedBy(operation, prevEntryHashes);
-
-    /// <summary>
-    /// Returns true if the operation changes an object whose writers must all follow the same protocol rules.
-    /// An example is an unsigned set with remove-wins deletes, which different releases of the TypeScript implementation cannot share.
-    /// The operation's hash then reveals the object's rules, because it shows which form of canonical JSON the writer used.
-    /// </summary>
-    internal virtual bool IsVersionSpecific(Literal.Map payload) =>
-        UnwrapUpdate(payload, out var operation)?.IsVersionSpecific(operation) ?? false;
-
-    /// <summary>
-    /// The version of the protocol rules that this object's permissions object is known or assumed to follow.
-    /// Null if there is no permissions object, or if it is not available locally.
-    /// </summary>
-    internal virtual RuleSet? ObservedRules => null;
-
-    /// <summary>
     /// The ids of the root objects that this object depends on, such as its permissions object. Operations are validated against versions of those objects.
     /// </summary>
     public virtual IReadOnlyList<ContentHash> References => [];

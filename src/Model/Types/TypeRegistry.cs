@@ -33,10 +33,7 @@ public sealed partial class TypeRegistry
     /// <remarks>Source: docs/protocol/types.md.</remarks>
     public bool RelaysUnknown { get; init; } = true;
 
-    /// <summary>
-    /// The protocol rules to assume for an object of a type that the TypeScript implementation defines (<c>hhs/*</c>).
-    /// They apply until one of the object's entries shows which release's rules it follows.
-    /// </summary>
+    /// <summary>The rule set of a new or downloaded <c>hhs/*</c> object, unless the user names another.</summary>
     internal RuleSet AssumedRules { get; init; } = RuleSet.Newest;
 
     /// <summary>Returns the version of the protocol rules that a new object will follow.</summary>

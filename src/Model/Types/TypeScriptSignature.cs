@@ -16,7 +16,7 @@ internal static class TypeScriptSignature
     /// <param name="author">The signing key.</param>
     /// <param name="scope">The scope of the object that the operation changes.</param>
     /// <param name="prevEntryHashes">The entry's predecessors.</param>
-    /// <exception cref="ArgumentException">The rule set signs the predecessors, but there are none. The TypeScript version refuses such an entry.</exception>
+    /// <exception cref="ArgumentException">The rule set signs the predecessors, but there are none. The signature would be valid in any object.</exception>
     public static Literal.Map Sign(Literal.Map payload, SecretKey author, ObjectScope scope, Position prevEntryHashes)
     {
         if (scope.Rules.BindsSignatures && prevEntryHashes.Count == 0)
@@ -55,15 +55,8 @@ internal static class TypeScriptSignature
         why = default;
         if (scope.VerifiedSignatures.Contains(payload, key, BindingOf(rules, scope, prevEntryHashes))) return true;
         if (!SignedPayload.TryReadSignature(payload, key, out byte[]? signature, out why)) return false;
-        if (rules.BindsSignatures && prevEntryHashes.Count == 0) return Reject.Refuse(RejectCode.BadSignature, "a signed entry needs predecessors", out why);
         return key.TryVerify(MessageOf(payload, rules, scope, prevEntryHashes), signature, rules.RefusesWeakSignatures, out why);
     }
-
-    /// <summary>
-    /// Returns the version of the protocol rules under which the signature is valid, or null if there is none. The object's own rules are tried first.
-    /// </summary>
-    public static RuleSet? RulesOf(Literal.Map payload, PublicKey key, ObjectScope scope, Position prevEntryHashes) =>
-        RuleSet.TypeScriptVersions.Reverse().Prepend(scope.Rules).FirstOrDefault(rules => TryVerify(payload, key, rules, scope, prevEntryHashes, out _));
 
     /// <summary>Describes an operation's signature, so that it can be verified before the entry is validated.</summary>
     public static SignatureClaim ClaimOf(Literal.Map payload, PublicKey key, ObjectScope scope, Position prevEntryHashes) =>

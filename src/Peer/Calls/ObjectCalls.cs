@@ -74,13 +74,11 @@ internal static class ObjectCalls
     public static string AccessOf(ObjectProtocol.Status status) => status.Access.ToString().ToLowerInvariant();
 
     // Returns the release of the TypeScript implementation that the object is kept compatible with.
-    // If the argument 'version' is given, the call first sets that release.
     private static async Task<Literal> OriginalAsync(CallArguments call)
     {
         var handle = await call.GetObjectAsync().ConfigureAwait(false);
-        if (call.Has("version")) await handle.ShareWithOriginalAsync(call.Text("version")).ConfigureAwait(false);
-        var (version, isAssumed) = await handle.OriginalAsync().ConfigureAwait(false);
-        return Literal.Map.Of(("version", CallResults.OrNull(version)), ("isAssumed", isAssumed));
+        var original = await handle.OriginalAsync().ConfigureAwait(false);
+        return Literal.Map.Of(("version", CallResults.OrNull(original.Version)));
     }
 
     // Returns a range of the object's log. Each entry has the flag 'counts', which says whether the entry takes effect.

@@ -381,16 +381,6 @@ public sealed class ObjectHandle
     public Task<SharedOriginal> OriginalAsync(CancellationToken cancel = default) =>
         new ObjectHandle(_host, Root).AskAsync<SharedOriginal>(new SharedOriginal.Get(), null, cancel);
 
-    /// <summary>Makes the object compatible with a release of the TypeScript implementation from now on. The setting survives restarts.</summary>
-    /// <remarks>Subscribers to the object's changes have to subscribe again.</remarks>
-    /// <param name="original">The release, see <see cref="OriginalVersion"/>.</param>
-    /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="HhsException">
-    /// The release is unknown, or the log was written for another release. In that case, create a new object and write the contents again.
-    /// </exception>
-    public Task ShareWithOriginalAsync(string original, CancellationToken cancel = default) =>
-        SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.ShareWith(ArgumentChecks.NotNull(original)), cancel);
-
     /// <summary>
     /// Returns the sync progress, counting only the peers with the given key ids, or all peers if <paramref name="keys"/> is null.
     /// Key ids can be given only for a full copy of the object, not for a partial copy.

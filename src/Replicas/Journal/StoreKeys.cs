@@ -205,10 +205,7 @@ internal static class StoreKeys
     /// <summary>The key of the setting that records an unfinished change of the recovery phrase on this device.</summary>
     public const string NewPhrase = "new-phrase";
 
-    /// <summary>
-    /// Key prefix, followed by an object's id. The setting holds the release of the TypeScript implementation that the object is kept
-    /// compatible with, if that was chosen after the object's creation.
-    /// </summary>
+    /// <summary>Key prefix, followed by an <c>hhs/*</c> object's id. The setting holds the rule set that the user has named for its download.</summary>
     public const string Original = "original/";
 
     /// <summary>Key prefix, followed by an object's id. The setting says which part of the object the partial copy holds.</summary>

@@ -93,10 +93,7 @@ internal sealed class DurablePrefix(Replica replica, PayloadStore payloads) : IS
         return Contains(entry) && payloads.TryRead(entry, out json);
     }
 
-    // The canonical JSON form in which the object's payloads are hashed.
-    // The form depends on the object's protocol rules, and is null while these are unknown.
-    // The sync code must then let the object choose the form, because an incoming entry may reveal the rules.
-    Spelling? ISyncReplica.Spelling => replica.IsRuleSetDecided ? replica.Spelling : null;
+    Spelling? ISyncReplica.Spelling => replica.Rules.Spelling;
 
     ReadOnlySpan<int> ISyncReplica.Respelled
     {

@@ -127,7 +127,6 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     private WriteResult WriteEach(IReadOnlyList<IObjectCommand> commands, SecretKey author, Stamp stamp, Batch batch)
     {
         if (WhyNotUsable() is { } unusable) return new([], default, unusable);
-        replica.AssumeRulesOfPermissions();
         if (CommandPlanner.Plan(this, ref commands, author) is { } why) return new([], default, new(why));
         foreach (var command in commands)
         {
@@ -245,7 +244,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
             var retry = new List<Entry>();
             foreach (var entry in entries)
             {
-                verdict = replica.Admit(entry);
+                verdict = replica.AdmitImported(entry);
                 bool waitsWithinObject = verdict is Judgement.Waiting(var on) && on.All(dependency => dependency.Object is null);
                 if (waitsWithinObject)
                 {
@@ -367,9 +366,6 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         string type = Reject.Excerpt(replica.Object.TypeId);
         return Refusal(RejectCode.Unsupported, $"the type '{type}' of object {replica.Id} is not known here: it is kept and relayed unread");
     }
-
-    /// <inheritdoc cref="OriginalCompatibility.WhyNotShared"/>
-    public Reject? WhyNotShared(string original) => OriginalCompatibility.WhyNotShared(replica, payloads, original);
 
     // The next members are steps of a write or read. They are public because CommandPlanner and EncryptedObject use them too.
 

@@ -353,7 +353,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     private void OnImport(ObjectProtocol.Take take, Request request)
     {
         if (TryRefuseAsReadOnly(request.Caller)) return;
-        if (Replica.Log.Count == 0) Replica.ImportRules(take.Rules);
+        if (Replica.Log.Count == 0 && take.Rules is { } rules) Replica.ChosenRules = StoredRuleSet.Parse(rules);
         var (last, verdict) = local.Import(take.Entries);
         Admission.OnImported(take.Entries);
         // The last imported entry may be an old one, which is stored before the others are.

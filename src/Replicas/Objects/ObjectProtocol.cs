@@ -155,12 +155,6 @@ public static class ObjectProtocol
         internal AccessEnd? End => EndedBy is { } by ? new(EndCause, by, OnlyHere) : null;
     }
 
-    /// <summary>
-    /// Asks the object to follow the protocol rules of one release of the TypeScript implementation. <c>Original</c> names the release.
-    /// The response is <see cref="Applied"/> with the object's id, or <see cref="Refused"/>.
-    /// </summary>
-    internal sealed record ShareWith(string Original);
-
     /// <summary>Requests the object's sync progress with the connected peers. The response is a <see cref="Hhs.Protocols.Sync.SyncProgress"/>.</summary>
     public sealed record GetProgress
     {
@@ -220,7 +214,7 @@ public static class ObjectProtocol
 
     /// <summary>Returns true if the sender of the message expects a response.</summary>
     internal static bool IsRequest(object message) =>
-        message is Awaited or ShareWith or Apply or Ask or GetLog or GetProgress or GetProgressWith or GetStatus or Open or Subscribe or CreateWith or Take
+        message is Awaited or Apply or Ask or GetLog or GetProgress or GetProgressWith or GetStatus or Open or Subscribe or CreateWith or Take
             or ApplyAll or AwaitProgress or ShowReceipt or Recheck or Freeze;
 
     /// <summary>Closes the object to all writes for good. The response is its final <see cref="Status"/>, once all its entries are stored.</summary>

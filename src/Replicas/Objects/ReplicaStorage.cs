@@ -27,9 +27,7 @@ internal static class ReplicaStorage
         var keys = new TagCode.KeyPool();
         foreach (var entry in stored.Rest) log.Append(entry.Header, DecodeTags(id, entry.Header, entry.Tags, keys));
         (payloads.Log, payloads.FindUnpacked) = (log, stored.FindUnpacked);
-        replica = Replica.Reopen(id, log, payloads, types, foreign, random);
-        if ((log.Count == 0 || !replica.IsRuleSetDecided) && journal.TryGetSetting(StoreKeys.Original + id, out var version))
-            replica.Assume(OriginalVersion.Find(Encoding.UTF8.GetString(version.Span)), isExplicit: true);
+        replica = Replica.Reopen(id, log, payloads, types, foreign, random, () => NamedRulesOf(id, journal));
         if (log.Count >= IndexedEntriesMin && journal.TryGetSetting(StoreKeys.Index + id, out var packed)) LoadIndex(replica, packed);
         return replica;
     }
@@ -39,10 +37,7 @@ internal static class ReplicaStorage
     private static ContentHash? PieceHashOf(Replica? replica, ContentHash entry) =>
         replica?.Object is AttachmentObject file && replica.Log.TryIndex(entry, out int number) && number > 0 ? file.HashOf(number - 1) : null;
 
-    /// <summary>
-    /// Saves which release of the TypeScript implementation an object must be compatible with.
-    /// The setting is ignored once the object's own entries show which release they follow.
-    /// </summary>
+    /// <summary>Saves which rule set an <c>hhs/*</c> object follows. Call it before the object is downloaded.</summary>
     public static void SaveOriginalVersion(IJournal journal, ContentHash id, string version) =>
         // The caller can ask for the newest release. Store that release's actual name, because the newest release changes over time.
         journal.PutSetting(StoreKeys.Original + id, Encoding.UTF8.GetBytes(OriginalVersion.Find(version).Name));
@@ -100,8 +95,13 @@ internal static class ReplicaStorage
     public static string? RulesOf(ContentHash id, IJournal journal)
     {
         var keys = new TagCode.KeyPool();
-        return RuleSetResolver.FindInTags(journal.ReadIndex(id).SelectMany(entry => DecodeTags(id, entry.Header, entry.Tags, keys)));
+        string? name = StoredRuleSet.FindIn(journal.ReadIndex(id).SelectMany(entry => DecodeTags(id, entry.Header, entry.Tags, keys)));
+        return name is not null && StoredRuleSet.IsAssumed(name) ? NamedRulesOf(id, journal)?.Name ?? name : name;
     }
+
+    /// <summary>Returns the rule set that the user has named for an object, or null.</summary>
+    public static RuleSet? NamedRulesOf(ContentHash id, IJournal journal) =>
+        journal.TryGetSetting(StoreKeys.Original + id, out var name) ? OriginalVersion.Find(Encoding.UTF8.GetString(name.Span)) : null;
 
     public static IReadOnlyList<Tag> DecodeTags(ContentHash id, Header header, ReadOnlyMemory<byte> bytes, TagCode.KeyPool keys) =>
         TagCode.TryDecode(bytes.Span, keys, out var tags)

@@ -81,7 +81,7 @@ export class ReplicatedObject {
   offer(to) { return this.ask('object.offer', { to }); }
   drop() { return this.ask('object.drop'); }
   dropIfSynced() { return this.ask('object.drop', { ifSynced: true }); }
-  original(version) { return this.ask('object.original', { version }); }
+  original() { return this.ask('object.original', {}); }
   whenSynced() { return this.ask('object.whenSynced'); }
   isDelivered(entry) { return this.ask('object.isDelivered', { entry }); }
 

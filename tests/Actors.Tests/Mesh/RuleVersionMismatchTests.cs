@@ -16,7 +16,7 @@ public sealed class RuleVersionMismatchTests
         await using var today = await HhsNode.StartAsync(new() { Identity = key }, LogProbe.Config);
         var create = CapabilityPayloads.Create(CapabilityType.Original, "team", [key.PublicKey], new Dictionary<string, string[]> { ["write"] = ["creator"] });
         var ids = new List<string>();
-        foreach (var (node, version) in new[] { (old, "d3c0937"), (today, "662b96b") })
+        foreach (var (node, version) in new[] { (old, "d3c0937"), (today, "v0.1.0") })
         {
             var team = new CapabilitiesHandle(await node.Objects.CreateAsync(create, original: version, cancel: TestContext.Current.CancellationToken));
             await team.AddIdentityAsync(SecretKey.Generate(SystemRandom.Instance).PublicKey);

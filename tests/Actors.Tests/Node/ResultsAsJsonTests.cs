@@ -91,7 +91,7 @@ public sealed class ResultsAsJsonTests
         new SpaceDelta([new(Id, null, Failed)], [Id], true, DagVersion.Empty),
         .. Reasons.Select(reason => new SettledVerdict(Fate.Void, reason)), Account, new MemberConflict(Stock, Disputed), Stock.AtLeast(1), new TransactionFate.Pending(Account), new TransactionFate.Final(Account),
         Stock, new GrowSetMember(Id, "a"), new ListMember(Id, "a"), new LogMember(Id, "a"), new RecordMember(Id, "a"), new RegisterMember(Id, "a"), new SetMember(Id, "a"), new TextMember(Id, "a"),
-        new SpaceMember(Id, "a", "another type"), new SharedOriginal("d3c0937", true), new ObjectMember(Key.KeyId, MemberRight.Write, [Key.KeyId]),
+        new SpaceMember(Id, "a", "another type"), new SharedOriginal("v0.1.0"), new ObjectMember(Key.KeyId, MemberRight.Write, [Key.KeyId]),
         new MemberUndo([Id], [new(Key.KeyId, MemberRight.Write, [Key.KeyId])], [], [Id], [Id]),
         new HistoryChange([Id], [Id], DateTimeOffset.UnixEpoch, Ended: null, [new("Ann", Key.KeyId), new(Name: null, KeyId: null)], Entries: 2, Id),
         new Authorship("Ann", Key.KeyId, DateTimeOffset.UnixEpoch), new TextAuthorship(Length: 3, Name: null, KeyId: null, Time: null),

@@ -134,7 +134,7 @@ public sealed class ObjectLossTests : IAsyncLifetime
         _loss.LoseNext("ObjectProtocol.FollowLost");
         var actor = await ActorLookup.FindAsync(There.System, $"/user/hhs/objects/registry/{ObjectsActor.ActorName(permissions.Id)}");
         ((IInternalActorRef)actor!).Suspend();
-        ((IInternalActorRef)actor).Restart(new ObjectActor.ReloadException());
+        ((IInternalActorRef)actor).Restart(new InvalidOperationException("a restart for the test"));
         await _loss.LostAsync(MessageKinds.Permissions);
         await GrantAsync(users[2]);
 

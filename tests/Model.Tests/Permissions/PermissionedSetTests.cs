@@ -2,6 +2,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Set;
 using static Hhs.Model.Tests.Types.Capabilities.CapabilityScript;
@@ -16,7 +17,7 @@ public sealed class PermissionedSetTests
     {
         Seed = seed, AcceptRedundantDelete = true,
         Authority = new(_caps.Object.Id.ToString(), new Dictionary<string, string> { ["add"] = "write" }, [], true),
-    }), foreign: ForeignObjects.Of(_caps.Replica));
+    }), TypeRegistry.BuiltIn.WithAssumedRules(RuleSet.D3c0937), ForeignObjects.Of(_caps.Replica));
 
     [Fact]
     public void A_signed_add_can_be_replayed_in_another_set_as_in_TypeScript()

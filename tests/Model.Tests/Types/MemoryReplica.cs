@@ -47,16 +47,19 @@ internal sealed class MemoryReplica : IPayloadSource
         return _payloads[entry];
     }
 
-    public Judgement Admit(Entry entry)
+    public Judgement Admit(Entry entry) => Keep(entry, Replica.Admit(entry));
+
+    public Judgement AdmitImported(Entry entry) => Keep(entry, Replica.AdmitImported(entry));
+
+    private Judgement Keep(Entry entry, Judgement judgement)
     {
-        var judgement = Replica.Admit(entry);
         if (judgement is Judgement.Admitted) _payloads.Add(entry.Hash, (Literal.Map)entry.Payload);
         return judgement;
     }
 
     public ContentHash Append(Literal.Map payload, Position at)
     {
-        var entry = Entry.Make(payload, at);
+        var entry = Entry.Make(payload, at, Replica.Rules.Spelling);
         var judgement = Admit(entry);
         Expect(judgement is Judgement.Admitted or Judgement.Known, judgement);
         return entry.Hash;

@@ -1,19 +1,21 @@
+using System.Text;
 using System.Text.Json;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
 
 namespace Hhs.Model.Tests.Types;
 
-/// <summary>rules-of-today.json: what the newest original says of each history, and what the one at d3c0937 said.</summary>
+/// <summary>What hhs3-ts v0.1.0 says of each history and value, and what the commit d3c0937 said.</summary>
 public sealed class NewestTypeScriptRulesTests
 {
     private static readonly JsonElement Vectors = Vector.File("rules-of-today.json");
 
     // What differs but for text and signatures, which are the newest in all these histories.
-    private static readonly RuleSet Before = RuleSet.Of662b96b with
+    private static readonly RuleSet Before = RuleSet.Newest with
     {
         IsBesideVersionIfBesideATip = false, JudgesBarrierDeletesByVersion = false, HasCapabilitySlots = false, JudgesRefAdvances = false,
     };
@@ -22,16 +24,77 @@ public sealed class NewestTypeScriptRulesTests
 
     [Theory, MemberData(nameof(Histories))]
     public void Entry_validity_and_query_results_match_the_test_vectors_of_the_newest_TypeScript_version(string name) =>
-        Judge(name, RuleSet.Of662b96b, "valid", "answer");
+        Judge(name, RuleSet.Newest, "valid", "answer");
 
     [Theory, MemberData(nameof(Histories))]
     public void Entry_validity_and_query_results_match_the_test_vectors_of_TypeScript_commit_d3c0937(string name) =>
         Judge(name, Before, "validBefore", "before");
 
+    [Theory, InlineData("v0.1.0-signed-roots.json", 1), InlineData("v0.1.0-histories.json", 22)]
+    public void Random_histories_give_the_verdicts_frontiers_and_views_of_the_release(string file, int count)
+    {
+        var histories = Vector.File(file).GetProperty("histories");
+        Assert.Equal(count, histories.GetArrayLength());
+        Assert.All(histories.EnumerateArray(), history =>
+        {
+            var objects = Judge(history, RuleSet.Newest, "valid", "answer");
+            foreach (var (name, log) in objects) Assert.Equal(PositionOf(history.GetProperty("frontier"), name), log.Frontier);
+        });
+    }
+
+    [Fact]
+    public void Values_are_accepted_and_hashed_as_in_the_release() => Assert.All(Vector.File("v0.1.0-literals.json").GetProperty("literals").EnumerateArray(), vector =>
+    {
+        bool isValid = LiteralReader.TryRead(Encoding.UTF8.GetBytes(vector.Text("text")), out var value, out _)
+            && PayloadBounds.Check(value, RuleSet.Newest.DepthMax, RuleSet.Newest.RefusesLoneSurrogates) is null;
+        // A string cannot hold a lone surrogate here. It is read as U+FFFD, so a node stores and sends only a value that the release accepts.
+        if (vector.Text("text") is "\"\\ud800\"" or "\"\\udc00\\ud800\"")
+        {
+            Assert.Matches("^\"\uFFFD+\"$", Encoding.UTF8.GetString(JsonText.Write(value)));
+            return;
+        }
+        Assert.Equal(vector.GetProperty("valid").GetBoolean(), isValid);
+        if (!isValid) return;
+        Assert.Equal(vector.Text("canonicalHex"), Convert.ToHexStringLower(CanonicalJson.Write(value, Spelling.Rfc8785)));
+        Assert.Equal(vector.Text("rootEntryHash"), Entry.Make(value, Position.Empty, Spelling.Rfc8785).Hash.ToString());
+    });
+
+    [Fact]
+    public void Weak_keys_verify_nothing_but_can_be_enrolled_as_in_the_release()
+    {
+        var file = Vector.File("v0.1.0-signatures.json");
+        var caps = new JudgedLog(file.GetProperty("capabilities").GetProperty("createPayload").AsLiteral(), RuleSet.Newest, new()).Object;
+        Assert.All(file.GetProperty("signatures").EnumerateArray(), vector =>
+        {
+            var key = new PublicKey("ed25519", Convert.FromHexString(vector.Text("keyHex")));
+            bool verifies = key.TryVerify(Convert.FromHexString(vector.Text("messageHex")), Convert.FromHexString(vector.Text("signatureHex")), true, out _);
+            Assert.Equal(vector.GetProperty("verifies").GetBoolean(), verifies);
+            var verdict = caps.Check(vector.GetProperty("enrol").AsLiteral(), caps.Scope.Log.FrontierVersion);
+            Assert.Equal(vector.GetProperty("enrolValid").GetBoolean(), verdict == Verdict.Valid);
+        });
+    }
+
+    [Fact]
+    public void The_objects_of_a_database_are_admitted_unread_and_recognized() => Assert.All(Vector.File("v0.1.0-database.json").GetProperty("objects").EnumerateArray(), vector =>
+    {
+        var replica = new MemoryReplica(ContentHash.Parse(vector.Text("id")));
+        foreach (var stored in vector.GetProperty("entries").EnumerateArray())
+        {
+            Assert.True(Header.TryRead(stored.GetProperty("header").AsLiteral(), out var header, out _));
+            Assert.True(Entry.TryMake(header, stored.GetProperty("payload").AsLiteral(), out var entry, out _));
+            Assert.IsType<Judgement.Admitted>(replica.Admit(entry));
+        }
+        Assert.True(RdbTypes.Contains(Assert.IsType<OpaqueObject>(replica.Replica.Object).TypeId));
+    });
+
     private static void Judge(string name, RuleSet rules, string valid, string answer)
     {
         var vector = Vectors.GetProperty("histories").EnumerateArray().Single(history => history.Text("name") == name);
-        rules = rules with { Spelling = SpellingOf(vector) };
+        Judge(vector, rules with { Spelling = SpellingOf(vector) }, valid, answer);
+    }
+
+    private static Dictionary<string, JudgedLog> Judge(JsonElement vector, RuleSet rules, string valid, string answer)
+    {
         var foreign = new ForeignObjects();
         var objects = new Dictionary<string, JudgedLog>();
         foreach (var made in vector.GetProperty("objects").EnumerateArray())
@@ -53,6 +116,7 @@ public sealed class NewestTypeScriptRulesTests
             var expected = query.TryGetProperty(answer, out var said) ? said : query.GetProperty("answer");
             Assert.Equal(expected.AsLiteral(), objects[query.Text("object")].Answer(query));
         }
+        return objects;
     }
 
     // The vectors were made by the newest rules with the text of d3c0937; others may have the newest text.
@@ -79,6 +143,8 @@ public sealed class NewestTypeScriptRulesTests
 
         public ReplicatedObject Object { get; }
 
+        public Position Frontier => _log.Frontier;
+
         public Literal.Map PayloadOf(ContentHash entry) => _payloads[entry];
 
         public Verdict Judge(JsonElement vector)
@@ -94,15 +160,29 @@ public sealed class NewestTypeScriptRulesTests
 
         public Literal Answer(JsonElement query)
         {
-            var (from, ask) = (VersionOf(query, "from"), query.GetProperty("ask"));
-            if (query.Text("op") == "concurrentCover") return Map(("result", Sorted(Cover(from, VersionOf(query, "concurrentTo"), ask.GetProperty("filter")))));
+            var ask = query.GetProperty("ask");
+            switch (query.Text("op"))
+            {
+                case "minimalCover": return Map(("result", Sorted(_log.MinimalCover(VersionOf(query, "p")).Tips.ToArray())));
+                case "cover": return Map(("result", Sorted(_log.Cover(VersionOf(query, "from"), FilterOf(ask)))));
+                case "concurrentCover":
+                    return Map(("result", Sorted(Object.Scope.ConcurrentCover(VersionOf(query, "from"), VersionOf(query, "concurrentTo"), FilterOf(ask), null))));
+                case "fork":
+                    var fork = _log.Fork(VersionOf(query, "a"), VersionOf(query, "b"));
+                    return Map(
+                        ("commonFrontier", Sorted(fork.CommonFrontier.Tips.ToArray())), ("common", Sorted(fork.Common)),
+                        ("forkA", Sorted(fork.ForkA)), ("forkB", Sorted(fork.ForkB)));
+            }
             Assert.Equal("view", query.Text("op"));
-            var at = VersionOf(query, "at");
+            var (at, from) = (VersionOf(query, "at"), VersionOf(query, "from"));
             return Object is ReplicatedCapabilities caps ? AnswerOf(caps.View(at, from), ask) : AnswerOf((ReplicatedSet)Object, at, from, ask);
         }
 
-        private IEnumerable<ContentHash> Cover(DagVersion from, DagVersion concurrentTo, JsonElement asked)
+        private Literal.Array Sorted(IEnumerable<int> entries) => Sorted(entries.Select(_log.HashOf));
+
+        private static TagFilter FilterOf(JsonElement ask)
         {
+            var asked = ask.GetProperty("filter");
             var filter = TagFilter.Any;
             foreach (var by in asked.EnumerateObject())
             {
@@ -110,11 +190,12 @@ public sealed class NewestTypeScriptRulesTests
                 else if (by.Name != "containsValues") throw new InvalidDataException(by.Name);
                 else foreach (var key in by.Value.EnumerateObject()) foreach (string value in by.Value.Texts(key.Name)) filter = filter.With(new Tag(key.Name, value));
             }
-            return Object.Scope.ConcurrentCover(from, concurrentTo, filter, null).Select(_log.HashOf);
+            return filter;
         }
 
         private static Literal.Map AnswerOf(CapabilityView view, JsonElement ask) => Answers(ask, asked => asked.Name switch
         {
+            "isIdentity" => Each(asked.Value, who => view.IsIdentity(who)),
             "capabilityExists" => Each(asked.Value, name => view.Exists(name)),
             "hasCapability" => Each(asked.Value.GetProperty("caps"), name => Each(asked.Value.GetProperty("who"), who => view.HasCapability(who, name))),
             _ => throw new InvalidDataException(asked.Name),

@@ -72,13 +72,13 @@ public sealed class OriginalSignatureTests
     }
 
     [Fact]
-    public void The_newest_TypeScript_rules_cannot_sign_or_verify_an_entry_without_predecessors()
+    public void The_newest_TypeScript_rules_verify_an_entry_without_predecessors_but_never_sign_one()
     {
         var scope = ScopeOf(RuleSet.Newest, []);
         Assert.Throws<ArgumentException>(() => TypeScriptSignature.Sign(Literal.Map.Empty, Admin, scope, Position.Empty));
         var authored = Literal.Map.Of((SignedPayload.Author, Admin.KeyId.ToString()));
         string signature = Convert.ToBase64String(Admin.Sign(TypeScriptSignature.MessageOf(authored, scope.Rules, scope, Position.Empty)));
-        Assert.False(TypeScriptSignature.TryVerify(authored.With(SignedPayload.Signature, signature), Admin.PublicKey, scope, Position.Empty, out _));
+        Assert.True(TypeScriptSignature.TryVerify(authored.With(SignedPayload.Signature, signature), Admin.PublicKey, scope, Position.Empty, out _));
     }
 
     [Fact]

@@ -1,9 +1,6 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Model.Tests.Types.Capabilities;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Set;
 
@@ -33,14 +30,14 @@ public sealed class SpellingOfObjectsTests
     private static RejectCode? Offer(MemoryReplica to, Entry entry) => to.Admit(entry) is Judgement.Refused(var why) ? why.Code : null;
 
     [Fact]
-    public void A_TypeScript_set_accepts_control_characters_in_either_canonical_form_but_long_arrays_only_in_its_own()
+    public void A_TypeScript_set_accepts_only_its_own_canonical_form_except_for_control_characters_by_the_old_rules()
     {
         foreach (var rules in RuleSet.TypeScriptVersions)
         {
             var set = Set(rules);
             foreach (var other in RuleSet.TypeScriptVersions)
             {
-                Assert.Null(Offer(set, Add(set, Lines, other)));
+                Assert.Equal(other == rules || rules == RuleSet.D3c0937 ? null : RejectCode.OtherVersion, Offer(set, Add(set, Lines, other)));
                 Assert.Equal(other == rules ? null : RejectCode.OtherVersion, Offer(set, Add(set, Long, other)));
             }
             Assert.Equal(rules, set.Reopen(Today).Replica.Rules);
@@ -87,40 +84,18 @@ public sealed class SpellingOfObjectsTests
         }
     }
 
-    [Fact]
-    public void An_entry_with_a_long_array_locks_in_the_assumed_TypeScript_rules()
+    [Theory]
+    [InlineData("662b96b", null, null, "v0.1.0"), InlineData("662b96b?", null, null, "v0.1.0"), InlineData("d3c0937?", null, null, "d3c0937")]
+    [InlineData("662b96b?", "d3c0937", null, "d3c0937"), InlineData("d3c0937?", "662b96b", "d3c0937", "v0.1.0")]
+    [InlineData("662b96b?", null, "d3c0937", "d3c0937"), InlineData("662b96b", null, "d3c0937", "v0.1.0")]
+    public void An_object_reopens_with_the_rules_that_an_earlier_release_stored_or_the_user_named(string first, string? later, string? named, string expected)
     {
-        var create = Entry.Make(SetPayloads.Create(new() { Seed = "s", SupportBarrierDelete = true }), Position.Empty);
-        foreach (var (element, rules) in new[] { ((Literal)"plain", RuleSet.D3c0937), (Long, RuleSet.Newest) })
-        {
-            var set = new MemoryReplica(create.Hash, Today);
-            Assert.Null(Offer(set, create));
-            Assert.Null(Offer(set, Add(set, element, RuleSet.Newest)));
-            set.Admit(Entry.Make(SetPayloads.Delete(CanonicalJson.Hash(element)), set.Log.Frontier));   // without a barrier: of an older log
-            Assert.Equal(rules, set.Replica.Rules);
-            Assert.Equal(rules, set.Reopen(Today).Replica.Rules);
-        }
-    }
-
-    [Fact]
-    public void A_set_adopts_the_TypeScript_rules_of_its_permissions_object_before_checking_its_first_write()
-    {
-        var team = new CapabilityScript(CapabilityType.Original, RuleSet.D3c0937, "team", CapabilityScript.Alice);
-        var authority = new AuthorityRules(team.Object.Id.ToString(), new Dictionary<string, string> { ["add"] = "write" }, [], true);
-        var create = Entry.Make(SetPayloads.Create(new() { Seed = "s", Authority = authority }), Position.Empty);
-        var old = new MemoryReplica(create.Hash, Today, ForeignObjects.Of(team.Replica));
-        old.Replica.ChosenRules = RuleSet.D3c0937;
-        Assert.Null(Offer(old, create));
-        var add = Entry.Make(old.Replica.Object!.SignAgainAt(SetPayloads.Add(Long), old.Log.FrontierVersion, CapabilityScript.Creator), old.Log.Frontier);
-
-        var known = new ForeignObjects();
-        var joined = new MemoryReplica(create.Hash, Today, known);
-        Assert.Null(Offer(joined, create));
-        Assert.IsType<Judgement.Waiting>(joined.Admit(add));
-        Assert.Equal(RuleSet.Newest, joined.Replica.Rules);
-        known.Add(team.Object.Id, team.Object);
-        Assert.IsType<Judgement.Admitted>(joined.Admit(add));
-        Assert.Equal(RuleSet.D3c0937, joined.Replica.Rules);
+        var set = Set(RuleSet.Newest);
+        Assert.Null(Offer(set, Add(set, "plain", RuleSet.Newest)));
+        var log = new DagLog();
+        log.Append(set.Log.HeaderOf(0), [new("rules", first)]);
+        log.Append(set.Log.HeaderOf(1), later is null ? [] : [new("rules", later)]);
+        Assert.Equal(expected, Replica.Reopen(set.Replica.Id, log, set, Today, null, null, () => named is null ? null : RuleSet.Find(named)).Rules.Name);
     }
 
     [Fact]
@@ -153,17 +128,23 @@ public sealed class SpellingOfObjectsTests
     }
 
     [Fact]
-    public void Objects_of_unknown_TypeScript_types_are_admitted_in_either_canonical_form()
+    public void Objects_of_unknown_TypeScript_types_are_admitted_from_peers_only_in_RFC_8785_and_from_archives_in_either_form()
     {
         foreach (var rules in RuleSet.TypeScriptVersions)
         {
             var create = Entry.Make(Literal.Map.Of(("action", "create"), ("type", "hhs/next_v1"), ("of", Long)), Position.Empty, rules.Spelling);
             var relayed = new MemoryReplica(create.Hash, Today);
-            Assert.Null(Offer(relayed, create));
-            Assert.Null(Offer(relayed, Entry.Make(Literal.Map.Of(("of", Long), ("deep", Nested(100))), relayed.Log.Frontier, rules.Spelling)));
+            Take(create);
+            Take(Entry.Make(Literal.Map.Of(("of", Long), ("deep", Nested(100))), relayed.Log.Frontier, rules.Spelling));
             relayed = relayed.Reopen(Today);
-            Assert.Null(Offer(relayed, Entry.Make(Literal.Map.Of(("of", Long), ("deep", Nested(127))), relayed.Log.Frontier, rules.Spelling)));
+            Take(Entry.Make(Literal.Map.Of(("of", Long), ("deep", Nested(127))), relayed.Log.Frontier, rules.Spelling));
             Assert.Equal(rules == RuleSet.Newest ? [0, 1, 2] : [], relayed.Replica.Respelled);
+
+            void Take(Entry entry)
+            {
+                Assert.Equal(rules == RuleSet.Newest ? null : RejectCode.OtherVersion, Offer(relayed, entry));
+                if (rules != RuleSet.Newest) Assert.IsType<Judgement.Admitted>(relayed.AdmitImported(entry));
+            }
         }
     }
 

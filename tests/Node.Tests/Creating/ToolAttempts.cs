@@ -126,7 +126,7 @@ internal sealed class ToolAttempts(DataFolder data)
         string warnings = await WarningsOfAsync(["create", type, name, .. arguments.Split(' ').Select(word => word == "RULES" ? RulesFile() : word)]);
         // The JSON of the tool may escape characters that the samples do not.
         string log = warnings + Regex.Unescape(await RunAsync("log", name, "--json"));
-        return arguments.StartsWith("--original", StringComparison.Ordinal) ? log + await RunAsync("original", name, "--json") : log;
+        return arguments.StartsWith("--original", StringComparison.Ordinal) ? log + await RunAsync("show", name, "--json") : log;
     }
 
     private string RulesFile()

@@ -114,22 +114,16 @@ public sealed class PeerCallsTests
             await MakeAsync("new", ("original", "newest"));
             await MakeAsync("open", ("forOriginals", true));
             await MakeAsync("ours");
-            Assert.Contains("d3c0937, 662b96b", (await Assert.ThrowsAsync<HhsException>(() => MakeAsync("wrong", ("original", "1234567")))).Message, StringComparison.Ordinal);
-            Assert.Equal(("d3c0937", false), await OriginalAsync(tab, "old"));
-            Assert.Equal(("662b96b", false), await OriginalAsync(tab, "new"));
-            Assert.Equal((null, false), await OriginalAsync(tab, "ours"));
-            await CallTable.InvokeAsync(tab, "set.add", Literal.Map.Of(("id", ids["open"]), ("element", "bread")));
-            foreach (string version in OriginalVersion.Known.Reverse()) Assert.Equal((version, true), await OriginalAsync(tab, "open", ("version", version)));
-            Assert.Contains("make a new one", (await Assert.ThrowsAsync<HhsException>(() => OriginalAsync(tab, "old", ("version", "newest")))).Message, StringComparison.Ordinal);
+            Assert.Contains("d3c0937, v0.1.0", (await Assert.ThrowsAsync<HhsException>(() => MakeAsync("wrong", ("original", "1234567")))).Message, StringComparison.Ordinal);
+            Assert.Equal("v0.1.0", await OriginalAsync(tab, "new"));
+            Assert.Equal("v0.1.0", await OriginalAsync(tab, "open"));
+            Assert.Null(await OriginalAsync(tab, "ours"));
         }
 
         await using var again = new LoopPeer(journal, _ => throw new IOException("nobody is there"));
-        Assert.Equal(("d3c0937", true), await OriginalAsync(again, "open"));
+        Assert.Equal("d3c0937", await OriginalAsync(again, "old"));
 
-        async Task<(string?, bool)> OriginalAsync(LoopPeer tab, string name, params (string, Literal)[] more)
-        {
-            var told = (Literal.Map)await CallTable.InvokeAsync(tab, "object.original", Literal.Map.Of([("id", ids[name]), .. more]));
-            return (told.Text("version"), told["isAssumed"] is Literal.Boolean { Value: true });
-        }
+        async Task<string?> OriginalAsync(LoopPeer tab, string name) =>
+            ((Literal.Map)await CallTable.InvokeAsync(tab, "object.original", Literal.Map.Of(("id", ids[name])))).Text("version");
     }
 }

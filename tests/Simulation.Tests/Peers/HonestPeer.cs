@@ -228,10 +228,24 @@ internal sealed class HonestPeer : IListener
     });
 
     /// <summary>Holds a part of an object from now on, without its history.</summary>
-    public void TakePart(ContentHash id, PartTerms terms) => Tab.Loop.Post(() =>
+    public void TakePart(ContentHash id, PartTerms terms, RuleSet? rules) => Tab.Loop.Post(() =>
     {
-        if (new StoredPart(Tab.Journal, id).Terms?.Text != terms.Text && Tab.Replicas.FollowPartialCopy(id, terms) is { Code: RejectCode.NotStored })
-            _world.World.After(TimeSpan.FromSeconds(1), () => { if (IsUp) TakePart(id, terms); });
+        if (new StoredPart(Tab.Journal, id).Terms?.Text == terms.Text) return;
+        if (!TryNameRules() || Tab.Replicas.FollowPartialCopy(id, terms) is { Code: RejectCode.NotStored })
+            _world.World.After(TimeSpan.FromSeconds(1), () => { if (IsUp) TakePart(id, terms, rules); });
+
+        bool TryNameRules()
+        {
+            try
+            {
+                if (rules == RuleSet.D3c0937) ReplicaStorage.SaveOriginalVersion(Tab.Journal, id, RuleSet.D3c0937.Name);
+                return true;
+            }
+            catch (JournalException)
+            {
+                return false;
+            }
+        }
     });
 
     /// <summary>Deletes an object, and joins it again.</summary>

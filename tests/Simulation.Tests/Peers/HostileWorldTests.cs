@@ -49,9 +49,9 @@ public class HostileWorldTests
         Parallel.For(first, first + Edition.Of(40, small: 8), seed => Run(Plan.FirstWithFamily + seed, count: 1));
 
     [Theory]
-    [InlineData("hhs/set_v1@d3c0937?")]
-    [InlineData("hhs/set_v1@662b96b?")]
-    public void Peers_with_and_without_a_configured_TypeScript_version_sync_the_same_set(string open)
+    [InlineData("hhs/set_v1@d3c0937")]
+    [InlineData("hhs/set_v1@v0.1.0")]
+    public void Peers_sync_a_set_by_the_TypeScript_rules_that_they_have_named(string open)
     {
         var found = HostileRun.Of(new(7, 4, "hhs-actors/log_v1", open, [.. Enumerable.Range(0, 40).Select(i => new Step(i / 2.0, "write", i))]), out string history);
         Assert.True(found is null, $"{found}\n{history}");

@@ -57,7 +57,9 @@ internal sealed class Phone(PeerWorld world, Team team, int seed)
 
     private void Take()
     {
-        foreach (var (id, terms) in _terms) Peer.TakePart(id, terms);
+        // The permissions of an old object are old too, and a peer does not guess that.
+        if (team.RulesOf(team.Capabilities) == RuleSet.D3c0937) Peer.Follow(team.Capabilities, RuleSet.D3c0937);
+        foreach (var (id, terms) in _terms) Peer.TakePart(id, terms, team.RulesOf(id));
     }
 
     private void DieForAWhile()

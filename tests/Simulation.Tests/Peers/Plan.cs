@@ -86,8 +86,8 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
             foreach (string role in OfDiary.Where(_ => random.Next(3) == 0)) Add(role, 1);
         }
         if (random.Next(6) == 0) Add(Flapper, 1);
-        // Who is told no version goes by the texts that are there, and a liar's can be of another one.
-        if (open.Contains('@', StringComparison.Ordinal) && steps.All(step => step.What != "text-liar") && random.Next(2) == 0) open += TeamTypes.Untold;
+        // This draw once chose a variant that is gone. It stays, so that each seed keeps its steps.
+        if (open.Contains('@', StringComparison.Ordinal) && steps.All(step => step.What != "text-liar")) random.Next(2);
         if (seed >= FirstWithFamily)
         {
             Add("late-texts", random.Next(4));

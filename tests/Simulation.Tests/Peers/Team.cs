@@ -19,7 +19,6 @@ internal sealed class Team
     private readonly PeerWorld _world;
     private readonly Dictionary<ContentHash, RuleSet?> _rules = [];
     private readonly bool _isSpace;
-    private readonly bool _isUntold;
 
     /// <summary>Has the first peer make everything, and the others follow.</summary>
     /// <param name="world">The peers.</param>
@@ -38,9 +37,7 @@ internal sealed class Team
             : SetPayloads.Create(new SetOptions { Seed = "guarded", AcceptRedundantDelete = true, SupportBarrierDelete = random.Next(2) == 0, Authority = authority }), rules);
         var (open, openRules) = TeamTypes.Read(plan.Open);
         _isSpace = open == SpaceType.Id;
-        _isUntold = plan.Open.EndsWith(TeamTypes.Untold, StringComparison.Ordinal);
-        Open = Create(_isSpace ? Space(founder.Tab.Identity, random)
-            : _isUntold ? SetPayloads.Create(new SetOptions { Seed = "untold", AcceptRedundantDelete = random.Next(2) == 0 }) : RandomOperations.Create(open, random), openRules);
+        Open = Create(_isSpace ? Space(founder.Tab.Identity, random) : RandomOperations.Create(open, random), openRules);
         foreach (var key in world.Honest.Skip(1).Select(peer => peer.Tab.Identity.PublicKey).Concat(members.Select(member => member.PublicKey)))
         {
             founder.Write(Capabilities, new CapabilityMessages.AddIdentity(key));
@@ -90,7 +87,7 @@ internal sealed class Team
 
     public void Follow(HonestPeer peer)
     {
-        foreach (var id in All.Concat(Shared)) peer.Follow(id, RulesFor(peer, id));
+        foreach (var id in All.Concat(Shared)) peer.Follow(id, RulesOf(id));
     }
 
     /// <summary>Has all follow an object that somebody else has made.</summary>
@@ -113,10 +110,10 @@ internal sealed class Team
     public void Rejoin(HonestPeer peer, Random random)
     {
         var id = random.Next(2) == 0 ? Open : Guarded;
-        peer.Rejoin(id, RulesFor(peer, id));
+        peer.Rejoin(id, RulesOf(id));
     }
 
-    private RuleSet? RulesFor(HonestPeer peer, ContentHash id) => _isUntold && id == Open && _world.Honest.ToList().IndexOf(peer) % 2 == 1 ? null : _rules.GetValueOrDefault(id);
+    public RuleSet? RulesOf(ContentHash id) => _rules.GetValueOrDefault(id);
 
     /// <summary>Somebody does something that the type allows there.</summary>
     public void Write(HonestPeer peer, Random random)

@@ -15,9 +15,6 @@ internal static class TeamTypes
 
     public static readonly string[] Open = [.. Ours, .. OfOriginals, .. Enumerable.Repeat(SpaceType.Id, 4)];
 
-    /// <summary>Behind a type: every other peer is told no version.</summary>
-    public const string Untold = "?";
-
     /// <summary>The type's id, and the rules; null for types of ours.</summary>
-    public static (string TypeId, RuleSet? Rules) Read(string type) => type.TrimEnd(Untold[0]).Split('@') is [var id, var rules] ? (id, RuleSet.Find(rules)) : (type, null);
+    public static (string TypeId, RuleSet? Rules) Read(string type) => type.Split('@') is [var id, var rules] ? (id, RuleSet.Find(rules)) : (type, null);
 }

@@ -25,8 +25,7 @@ internal sealed class PartialCopyDiff : IPayloadSource
         if (!source.Scope.Types.TryGet(source.TypeId, out var type)) throw new UnreachableException("the type of an open object");
         Object = type.Open(new(source.Id, _log, this, source.Scope.Types, source.Scope.Foreign)
         {
-            PartialData = new PartialCopyExtent(ranges, "a part"), Rules = source.Scope.Rules,
-            IsRuleSetDecided = source.Scope.IsRuleSetDecided, ComparedCopy = source,
+            PartialData = new PartialCopyExtent(ranges, "a part"), Rules = source.Scope.Rules, ComparedCopy = source,
         }, create);
         _isAuthored = PartialCopyLog.AuthorityOf(Object) is not null;
         _payloads.Add(source.Id, create);

@@ -75,7 +75,7 @@ internal sealed class ReplicatedSet : ReplicatedObject, IConflictView
         CanonicalJson.Hash(element, IsSharedByAllReleases && Scope.ValidatingSpelling is { } judged ? judged : Scope.Rules.Spelling);
 
     /// <summary>
-    /// True if both old and new releases of the TypeScript implementation can write to this set.
+    /// True if the log may have entries of both old and new releases of the TypeScript implementation.
     /// That requires an <c>hhs/set_v1</c> set without permissions and without remove-wins deletes.
     /// For such a set, the releases differ only in how they escape strings.
     /// </summary>
@@ -87,12 +87,11 @@ internal sealed class ReplicatedSet : ReplicatedObject, IConflictView
     /// <summary>
     /// Returns a delete operation that this set accepts.
     /// In a set that supports barrier (remove-wins) deletes, the newer protocol rules refuse ordinary deletes.
-    /// A barrier delete is valid under both old and new rules, so it is also used while the set's rules are unknown.
     /// </summary>
     internal Literal.Map CreateDelete(ContentHash element, bool barrier = false)
     {
         if (!Create.SupportBarrierDelete) return SetPayloads.Delete(element, barrier ? true : null);
-        return SetPayloads.Delete(element, barrier || HasBarrierDeletesOnly || !Scope.IsRuleSetDecided);
+        return SetPayloads.Delete(element, barrier || HasBarrierDeletesOnly);
     }
 
     /// <summary>
@@ -148,21 +147,6 @@ internal sealed class ReplicatedSet : ReplicatedObject, IConflictView
 
     internal override Literal.Map SignAgainAt(Literal.Map payload, DagVersion at, SecretKey author) => Authority is null || payload.Text("action") == "update"
         ? base.SignAgainAt(payload, at, author) : TypeScriptSignature.Sign(payload, author, Scope, Scope.Log.PositionOf(at));
-
-    internal override RuleSet? RulesRevealedBy(Literal.Map payload, Position prevEntryHashes)
-    {
-        if (payload.Text("action") == "update") return base.RulesRevealedBy(payload, prevEntryHashes);
-        if (Authority is not null) return Authority.DetectRules(payload, prevEntryHashes);
-        // An ordinary delete can reveal the rules. The newer rules forbid it in a set that supports barrier (remove-wins) deletes.
-        // If such a set has one, the set must follow the old rules of commit d3c0937.
-        bool isPlainDelete = payload.Text("action") == "delete" && payload["barrier"] is not Literal.Boolean { Value: true };
-        return Create.SupportBarrierDelete && isPlainDelete ? RuleSet.D3c0937 : null;
-    }
-
-    internal override bool IsVersionSpecific(Literal.Map payload) =>
-        payload.Text("action") == "update" ? base.IsVersionSpecific(payload) : Authority is null && Create.SupportBarrierDelete;
-
-    internal override RuleSet? ObservedRules => Authority?.ObservedRules;
 
     internal override SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes) => Authority?.SignatureOf(payload, prevEntryHashes);
 

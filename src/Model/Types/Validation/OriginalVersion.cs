@@ -2,8 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Model.Types;
 
-/// <summary>The releases of the TypeScript implementation with which this library can share objects. Each release is named after its commit.</summary>
-/// <remarks>Releases with the same rules share the name of the earliest of them. Source: docs/protocol/rule-sets.md.</remarks>
+/// <summary>The rule sets of the TypeScript implementation that an object can follow: <c>v0.1.0</c>, or <c>d3c0937</c> for an old object.</summary>
+/// <remarks>Only the release v0.1.0 is supported as a peer. Source: docs/protocol/rule-sets.md.</remarks>
 public static class OriginalVersion
 {
     /// <summary>An alias for the newest release that this library supports.</summary>

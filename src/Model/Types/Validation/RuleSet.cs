@@ -3,8 +3,7 @@ namespace Hhs.Model;
 /// <summary>The protocol rules of an object: how its entries are hashed and signed, which entries are valid, and which take effect.</summary>
 /// <remarks>
 /// This library's own data types all share one rule set. Each release of the TypeScript implementation that changed the rules has another.
-/// <see cref="RuleSetResolver"/> finds out which rule set an object follows.
-/// Once that is known it never changes, because replicas would otherwise disagree. Source: docs/protocol/rule-sets.md.
+/// An object gets its rule set with its first entry. That never changes, because replicas would otherwise disagree. Source: docs/protocol/rule-sets.md.
 /// </remarks>
 internal sealed record RuleSet(string Name)
 {
@@ -58,23 +57,23 @@ internal sealed record RuleSet(string Name)
     /// </summary>
     public static readonly RuleSet D3c0937 = new("d3c0937") { Spelling = Spelling.D3c0937 };
 
-    /// <summary>The protocol rules of the TypeScript implementation since autumn 2026, as of commit 662b96b.</summary>
-    public static readonly RuleSet Of662b96b = new("662b96b")
+    /// <summary>The protocol rules of the TypeScript implementation's release v0.1.0, the only one that is supported as a peer.</summary>
+    public static readonly RuleSet Newest = new("v0.1.0")
     {
         Spelling = Spelling.Rfc8785, DepthMax = Limits.TypeScriptDepthMax, RefusesLoneSurrogates = true,
         BindsSignatures = true, RefusesWeakSignatures = true, IsBesideVersionIfBesideATip = true,
         JudgesBarrierDeletesByVersion = true, HasCapabilitySlots = true, JudgesRefAdvances = true,
     };
 
-    /// <summary>The rule set of the newest supported TypeScript release.</summary>
-    public static RuleSet Newest => Of662b96b;
-
-    /// <summary>The rule sets of all supported TypeScript releases, oldest first.</summary>
-    public static readonly IReadOnlyList<RuleSet> TypeScriptVersions = [D3c0937, Of662b96b];
+    /// <summary>The rule sets that an <c>hhs/*</c> object can follow, oldest first.</summary>
+    public static readonly IReadOnlyList<RuleSet> TypeScriptVersions = [D3c0937, Newest];
 
     /// <summary>Returns the TypeScript rule set with the given name, or null if it is not supported.</summary>
-    public static RuleSet? Find(string name) => TypeScriptVersions.FirstOrDefault(rules => rules.Name == name);
+    public static RuleSet? Find(string name) => name == FormerName ? Newest : TypeScriptVersions.FirstOrDefault(rules => rules.Name == name);
 
     /// <summary>Returns true if the type id starts with <c>hhs/</c>, which marks the types that the TypeScript implementation defines.</summary>
     public static bool IsTypeScriptType(string typeId) => typeId.StartsWith("hhs/", StringComparison.Ordinal);
+
+    /// <summary>The name of <see cref="Newest"/> in stores and archives of earlier releases.</summary>
+    public const string FormerName = "662b96b";
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace Hhs.Node;
 
 /// <c>hhs show</c>: prints the contents of an object.
@@ -42,7 +44,7 @@ internal static class ShowCommand
             if (status.WaitingForKey > 0) json["waitingForKey"] = status.WaitingForKey;
             if (status.MissingEntries > 0) json["missingEntries"] = status.MissingEntries;
             if (status.Moves.Count > 0) json["movedTo"] = JsonLine.Array(status.Moves, move => move.To.ToString());
-            if (original is { Version: not null }) json["original"] = OriginalCommand.Json(original);
+            if (original is { Version: not null }) json["original"] = new JsonObject { ["version"] = original.Version };
             if (status.Part is { } part) json["part"] = PartialCopyText.Json(part);
             json.Add(display.Json);
             using var output = new BufferedOutput();
@@ -51,7 +53,7 @@ internal static class ShowCommand
         }
         if (display.Rows.Any()) context.Report.Table(display.Columns, display.Rows);
         Console.Out.WriteLine($"{display.Summary}; {status.Entries} entries{(status.IsPrivate ? "; end-to-end encrypted" : "")}");
-        if (original is { Version: not null }) Console.Out.WriteLine(OriginalCommand.Text(original));
+        if (original is { Version: not null }) Console.Out.WriteLine($"shared with the TypeScript version at {original.Version}");
         if (display.Warning is { } warning) Console.Out.WriteLine(warning);
         if (ended is not null) Console.Out.WriteLine(ended.Text(target));
         if (MissingData.MissingKeysText(status) is { } keys) Console.Out.WriteLine(keys);

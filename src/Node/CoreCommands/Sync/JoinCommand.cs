@@ -23,7 +23,7 @@ internal static class JoinCommand
         {
             Description = "Exit once you have all changes of the connected peers, and a peer has yours. It also waits for attachments",
         };
-        var original = OriginalOptions.VersionOption("Release of the TypeScript version that it is shared with, if its log does not tell");
+        var original = OriginalOptions.VersionOption("Release of the TypeScript version that it was made for");
         var moved = new Option<bool>("--moved") { Description = "Download the copy to which a private object has moved, and give it the object's name" };
         var withItems = new Option<bool>("--with-items") { Description = "If --name is your own map, list or log: copy its items into the joined one" };
         var command = new Command("join", "Download an object from peers, and sync it until Ctrl-C") { source, name, until, original, moved, withItems };
@@ -98,7 +98,7 @@ internal static class JoinCommand
         await handle.Host.ShareAsync(id, cancel);
         if (name is not null && !withItems) names.Assign(name, id);
         if (original is not null && (await handle.OriginalAsync(cancel)).Version != original.Name)
-            await handle.ShareWithOriginalAsync(original.Name, cancel);
+            throw new CommandException(ExitCode.Refused, $"this device has {id.Short} with other rules than {original.Name}: drop it, and join it again");
         SaveInviters(node, handle, settings, inviters.Length > 0 ? inviters[0] : null);
         var status = await handle.StatusAsync(cancel);
         var (heldPart, type) = (status.Part, status.IsGroup ? GroupType.Id : handle.TypeId);

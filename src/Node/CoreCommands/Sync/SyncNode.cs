@@ -158,7 +158,7 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         if (hasNothingToSend) return (status, true);
         if (!hasTimedOut || last.IsSynced) return (status, isConfirmed);
         if (await FindIncompatibilityAsync(handle.Id) is { } incompatibility)
-            throw new CommandException(ExitCode.Failed, $"{incompatibility}. 'hhs original {handle.Id.Short}' shows which version this device follows");
+            throw new CommandException(ExitCode.Failed, $"{incompatibility}. 'hhs show {handle.Id.Short}' shows which version this device follows");
         await GroupFinality.ThrowIfTroubledAsync(handle, $"not synced after {settings.Objects.FetchTimeout.TotalSeconds:0} s", cancel);
         if (!isShared) throw timeout.NotReceivedError(handle.Id);
         throw new CommandException(ExitCode.Failed,

@@ -81,9 +81,6 @@ internal sealed class LocalPart(
     {
         if (_stored.Read() is not var (found, since) || !TryOpenBase(found, out _)) return;
         observe(Object!.Replica.References);
-        // Use the same rule set (variant of the validation rules) as the permissions object.
-        // This device's stored writes were signed under that rule set, and are validated again below.
-        Object.Replica.AssumeRulesOfPermissions();
         foreach (var (entry, isOwn) in since) ReplayEntry(entry, isOwn);
     }
 
@@ -201,7 +198,7 @@ internal sealed class LocalPart(
         {
             void Hold(ContentHash name, Literal.Map payload) => payloads.Hold(name, JsonText.Write(payload));
             var replica = Replica.OpenPartialCopy(from.Create, from.Claim.Head.Tips, new(from.Ranges, from.Holds),
-                payloads, Hold, types, foreign, random, from.Rules);
+                payloads, Hold, types, foreign, random, RulesOf(from));
             (Object, _base, _baseCount) = (new(replica, payloads) { CallFailed = CallFailed }, from, replica.Log.Count);
             Object.Durable.AdvanceTo(_baseCount);
             return true;
@@ -210,6 +207,12 @@ internal sealed class LocalPart(
         {
             return Reject.Refuse(RejectCode.InvalidOperation, error.Message, out why);
         }
+    }
+
+    private string? RulesOf(PartBase from)
+    {
+        bool isFinal = from.Rules is { } name && !StoredRuleSet.IsAssumed(name);
+        return isFinal ? from.Rules : ReplicaStorage.NamedRulesOf(id, journal)?.Name ?? from.Rules;
     }
 
     private bool ReplayEntry(Entry entry, bool isOwn)

@@ -87,7 +87,6 @@ internal sealed class PartMachine : ObjectMachineBase
                 Do(ObjectEffect.Fetch.Instance);
                 break;
             case ObjectProtocol.Open: Answer(sender, Status); break;
-            case ObjectProtocol.ShareWith: Decline(sender, "only a part of the object is here: get a full copy"); break;
             // If this partial copy cannot handle the request, queue it. A full copy of the object may arrive later and handle it.
             default: return base.Handle(request) || TryWait(request);
         }

@@ -17,7 +17,8 @@ internal sealed class PartCopy : IPayloadSource
     {
         Ranges = ranges;
         var create = Entry.Make(whole.PayloadOf(whole.Replica.Id), Position.Empty);
-        Replica = Replica.OpenPartialCopy(create, whole.Log.PositionOf(at), new(ranges, "a part"), this, (name, payload) => _payloads[name] = payload, TypeRegistry.BuiltIn, foreign, null);
+        Replica = Replica.OpenPartialCopy(create, whole.Log.PositionOf(at), new(ranges, "a part"), this, (name, payload) => _payloads[name] = payload, TypeRegistry.BuiltIn, foreign, null,
+            whole.Replica.StoredRuleSetName);
     }
 
     public Replica Replica { get; }

@@ -106,7 +106,7 @@ public sealed class PartLogTests
 
     [Theory]
     [InlineData("d3c0937")]
-    [InlineData("662b96b")]
+    [InlineData("v0.1.0")]
     public void A_partial_copy_of_a_set_keeps_the_element_hashes_of_either_TypeScript_version(string version)
     {
         var rules = RuleSet.Find(version)!;
@@ -155,7 +155,7 @@ public sealed class PartLogTests
         var source = new Payloads();
         payloads = source.Held;
         return Replica.OpenPartialCopy(Entry.Make(whole.PayloadOf(whole.Replica.Id), Position.Empty), head.Tips, held, source,
-            (name, payload) => source.Held[name] = payload, TypeRegistry.BuiltIn, foreign: null, nonces: null);
+            (name, payload) => source.Held[name] = payload, TypeRegistry.BuiltIn, foreign: null, nonces: null, whole.Replica.StoredRuleSetName);
     }
 
     private static void Both(MemoryReplica whole, Replica part, Dictionary<ContentHash, Literal.Map> payloads, Literal.Map operation)

@@ -3,16 +3,11 @@ using Hhs.Model.Types;
 
 namespace Hhs.Node.Tests.Commands;
 
-/// <summary>Which version of the TypeScript original objects are shared with: chosen when they are made, shown, and said later.</summary>
+/// <summary>Which version of the TypeScript original objects are shared with: chosen when they are made or joined, and shown.</summary>
 public sealed class OriginalCommandTests
 {
-    private static async Task<(string? Version, bool IsAssumed)> OriginalAsync(DataFolder data, params string[] said)
-    {
-        var told = await data.HhsAsync(["original", .. said, "--json"]);
-        Assert.True(told.Code == 0, told.Errors);
-        var original = told.Json[0].GetProperty("original");
-        return original.ValueKind == JsonValueKind.Null ? (null, false) : (original.GetProperty("version").GetString(), original.GetProperty("assumed").GetBoolean());
-    }
+    private static async Task<string?> OriginalAsync(DataFolder data, string name) =>
+        (await data.HhsAsync("show", name, "--json")).Json[0].TryGetProperty("original", out var original) ? original.GetProperty("version").GetString() : null;
 
     [Fact]
     public async Task Sets_and_permissions_objects_are_created_for_the_requested_TypeScript_version()
@@ -25,17 +20,15 @@ public sealed class OriginalCommandTests
                 string name = $"{kind} for {version}";
                 var made = (await data.HhsAsync("create", kind, name, "--original", version, "--json")).Json[0];
                 Assert.StartsWith("hhs/", made.GetProperty("type").GetString(), StringComparison.Ordinal);
-                Assert.Equal((version, false), await OriginalAsync(data, name));
-                Assert.Equal(version, (await data.HhsAsync("show", name, "--json")).Json[0].GetProperty("original").GetProperty("version").GetString());
+                Assert.Equal(version, await OriginalAsync(data, name));
             }
         }
         await data.HhsAsync("create", "set", "any", "--original");
         await data.HhsAsync("create", "set", "same", "--for-originals");
-        var (assumed, isAssumed) = await OriginalAsync(data, "any");
-        Assert.True(isAssumed);
-        Assert.Equal((assumed, true), await OriginalAsync(data, "same"));
+        await data.HhsAsync("create", "set", "former name", "--original", "662b96b");
+        foreach (string name in (string[])["any", "same", "former name"]) Assert.Equal("v0.1.0", await OriginalAsync(data, name));
         await data.CreateSetAsync("ours");
-        Assert.Equal((null, false), await OriginalAsync(data, "ours"));
+        Assert.Null(await OriginalAsync(data, "ours"));
     }
 
     [Fact]
@@ -59,33 +52,14 @@ public sealed class OriginalCommandTests
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s", "--for-originals");
-        foreach (string[] command in (string[][])[["create", "set", "t", "--original", "1234567"], ["create", "caps", "t", "--original", "1234567"], ["original", "s", "1234567"]])
+        foreach (string[] command in (string[][])[["create", "set", "t", "--original", "1234567"], ["create", "caps", "t", "--original", "1234567"]])
         {
             var refused = await data.HhsAsync(command);
             Assert.Equal(ExitCode.BadInput, refused.Code);
-            Assert.Contains("it can be d3c0937, 662b96b, or newest", refused.Errors, StringComparison.Ordinal);
+            Assert.Contains("it can be d3c0937, v0.1.0, or newest", refused.Errors, StringComparison.Ordinal);
         }
         Assert.Equal(ExitCode.BadInput, (await data.HhsAsync("create", "text", "t", "--original", "d3c0937")).Code);
         Assert.Single((await data.HhsAsync("list", "--json")).Json);
-    }
-
-    [Fact]
-    public async Task The_TypeScript_version_of_an_object_can_be_changed_only_while_its_entries_do_not_determine_it()
-    {
-        using var data = new DataFolder();
-        await data.CreateSetAsync("open", "--for-originals");
-        await data.HhsAsync("add", "open", "bread");
-        foreach (string version in OriginalVersion.Known)
-        {
-            Assert.Equal((version, true), await OriginalAsync(data, "open", version));
-            Assert.Equal((version, true), await OriginalAsync(data, "open"));
-        }
-        await data.CreateSetAsync("chosen", "--original", "d3c0937");
-        await data.CreateSetAsync("ours");
-        var refused = await data.HhsAsync("original", "chosen", "newest");
-        Assert.Equal(ExitCode.Refused, refused.Code);
-        Assert.Contains("make a new one for 662b96b, and write the contents again", refused.Errors, StringComparison.Ordinal);
-        Assert.Contains("the TypeScript version does not read objects of the type hhs-actors/set_v1", (await data.HhsAsync("original", "ours", "newest")).Errors, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -93,18 +67,15 @@ public sealed class OriginalCommandTests
     {
         using DataFolder alice = new(), bob = new();
         string id = await alice.CreateSetAsync("s", "--original", "d3c0937");
-        await alice.HhsAsync("add", "s", "two\nlines");
         await using var serving = alice.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--json");
         string address = JsonDocument.Parse(await serving.LineWithAsync("listening")).RootElement.GetProperty("addresses")[0].GetString()!;
         string[] join = ["join", id, "--peer", address, "--until-synced", "--original"];
 
         Assert.Equal(0, (await bob.HhsAsync([.. join, "newest"])).Code);
-        foreach (string version in (string[])["d3c0937", "newest"]) Assert.Equal(0, (await bob.HhsAsync("original", id, version)).Code);   // a line break is taken by both
-        await bob.HhsAsync("add", id, "--json-element", LongArray);
-        var late = await bob.HhsAsync("original", id, "d3c0937");
-        Assert.Contains("delete it here, and join it again for that version", late.Errors, StringComparison.Ordinal);
+        Assert.Contains("drop it, and join it again", (await bob.HhsAsync([.. join, "d3c0937"])).Errors, StringComparison.Ordinal);
         Assert.Equal(0, (await bob.HhsAsync("drop", id, "--whole", "--lose-changes")).Code);
 
+        await alice.HhsAsync("add", "s", "two\nlines");
         await alice.HhsAsync("add", "s", "--json-element", LongArray);
         var joined = await bob.HhsAsync([.. join, "d3c0937"]);
         Assert.True(joined.Code == 0, joined.Errors);

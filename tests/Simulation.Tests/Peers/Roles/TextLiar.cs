@@ -22,14 +22,14 @@ internal sealed class TextLiar(PeerWorld world, string name, int seed, Team team
         line.Say(Random.Next(2) == 0 ? OfOtherVersion(replica) : News(position, [new EntryText(default, position, Texts[Random.Next(Texts.Length)])]));
     }
 
-    // Control characters and long arrays have another hash in each spelling. Of the former a set of the original takes either.
+    // Control characters and long arrays have another hash in each spelling.
     private byte[] OfOtherVersion(Replica replica)
     {
         var (at, position) = (replica.Log.FrontierVersion, replica.Log.Frontier);
         Literal element = $"\u0001{Random.Next()}";
         if (Random.Next(2) == 0) element = new Literal.Array([.. Enumerable.Repeat(element, 11)]);
         var add = SetPayloads.Add(element);
-        var other = replica.Rules.Spelling == Spelling.Rfc8785 ? RuleSet.D3c0937 : RuleSet.Of662b96b;
+        var other = replica.Rules.Spelling == Spelling.Rfc8785 ? RuleSet.D3c0937 : RuleSet.Newest;
         var entry = Random.Next(3) switch
         {
             0 => Entry.Make(add, position, other.Spelling),
