@@ -67,15 +67,23 @@ internal sealed class GroupMapWriter(GroupMapHandle map, ItemType type, ImportOp
     protected override async Task WriteItemsAsync(List<StoredItem> items, Dictionary<string, int> lines, CancellationToken cancel)
     {
         if (items.Count == 0) return;
-        string[] reasons = await map.Group.AskAsync<string[]>(new GroupMapMessages.JudgeEach(map.Name, [.. items]), null, cancel).ConfigureAwait(false);
+        string[] reasons = await map.Group.AskAsync<string[]>(new GroupMapMessages.JudgeEach(PutOf([.. items])), null, cancel).ConfigureAwait(false);
         foreach (var (item, reason) in items.Zip(reasons).Where(each => each.Second.Length > 0)) RejectRow(lines[item.Key], reason);
         StoredItem[] accepted = [.. items.Where((_, i) => reasons[i].Length == 0)];
         if (accepted.Length == 0) return;
         int changed = accepted.Count(item => Items.ContainsKey(item.Key));
-        var put = new GroupMapMessages.PutAll(map.Name, accepted, []);
-        await WriteAsync(() => map.Group.ApplyAsync(put), lines[accepted[^1].Key], accepted.Length - changed, changed).ConfigureAwait(false);
+        await WriteAsync(() => map.Group.ApplyAsync(PutOf(accepted)), lines[accepted[^1].Key], accepted.Length - changed, changed).ConfigureAwait(false);
         // The rules for the next rows must see these.
         await Writes.WaitForAllAsync().ConfigureAwait(false);
+    }
+
+    private GroupMapMessages.PutAll PutOf(StoredItem[] changes) => new(map.Name, changes, []) { Seen = Array.ConvertAll(changes, ReplacedBy) };
+
+    private StoredItem ReplacedBy(StoredItem change)
+    {
+        if (Items.GetValueOrDefault(change.Key)?.Properties is not { } old) return new(change.Key, null, Literal.Map.Empty);
+        var cells = change.Properties.Entries.ToArray().Select(cell => KeyValuePair.Create(cell.Key, old[cell.Key] ?? ItemJson.Absent));
+        return change.With(Literal.Map.FromPairs([.. cells]));
     }
 
     // A text that is no time stays as it is, so that its row is refused.

@@ -1,6 +1,7 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Settling;
+using Hhs.Model.Types.Space;
 using Hhs.Replicas;
 
 namespace Hhs.Groups;
@@ -15,6 +16,7 @@ internal sealed class PutPlanner(GroupView view, GroupMapMessages.PutAll put)
     private readonly ViewFrame _now = view.Show();
     private readonly int[] _bytes = Array.ConvertAll(put.Items, item => item.Key.Length + item.Text.Length + OperationBytes);
     private readonly Dictionary<string, StoredItem> _fallbacks = put.Fallbacks.ToDictionary(item => item.Key, StringComparer.Ordinal);
+    private readonly Dictionary<string, StoredItem> _seen = put.Seen.ToDictionary(item => item.Key, StringComparer.Ordinal);
     private readonly Dictionary<string, string> _lastOrders = [];
     private GroupItems _planned = view.Shown;
 
@@ -44,8 +46,8 @@ internal sealed class PutPlanner(GroupView view, GroupMapMessages.PutAll put)
     public static object JudgeEach(GroupView view, GroupMapMessages.JudgeEach query)
     {
         if (view.OwnAuthor is null) return new Reject(RejectCode.InvalidOperation, "this device may not write in the group");
-        var planner = new PutPlanner(view, new(query.Map, [], []));
-        return Array.ConvertAll(query.Items, item => planner.TryAdd([item])?.Why.Detail ?? "");
+        var planner = new PutPlanner(view, query.Put with { Items = [] });
+        return Array.ConvertAll(query.Put.Items, item => planner.TryAdd([item])?.Why.Detail ?? "");
     }
 
     private int CountThatFits(int first, int countMax)
@@ -63,6 +65,7 @@ internal sealed class PutPlanner(GroupView view, GroupMapMessages.PutAll put)
         var (draft, isEmpty) = (new TransactionDraft(_now.Settlement, [], isReviewed: true) { LastOrders = _lastOrders }, true);
         foreach (var item in items)
         {
+            if (FindLaterChange(item) is { } change) return new(new(RejectCode.Declined, $"{change} during the import"));
             var one = new MapMessages.Put([item]);
             var operations = GroupItemWrites.OperationsOf(one, draft.ItemsOf(put.Map), out var why);
             if (operations is null && why != MapMessages.NothingToDo) return new(why);
@@ -78,6 +81,17 @@ internal sealed class PutPlanner(GroupView view, GroupMapMessages.PutAll put)
         if (verdict.Reason is { } reason) return RefusalOf(reason);
         Transactions.Add(transaction);
         return null;
+    }
+
+    // The draft guards only the present values, which the user has not seen if they have come after the import's reading.
+    private string? FindLaterChange(StoredItem item)
+    {
+        if (!_seen.TryGetValue(item.Key, out var seen)) return null;
+        if (_now.Items[put.Map]?[item.Key] is not { } present) return seen.Itself is null ? null : "the item was removed";
+        var operation = seen.Itself is null ? GroupPayloads.Put(item.Key, item.Properties) : GroupPayloads.Update(item.Key, item.Properties);
+        var overwritten = _now.Items.Rules.Maps.GetValueOrDefault(put.Map)?.Overwritten ?? [];
+        if (ItemConflicts.Find(operation.With("was", seen.Properties), present).Except(overwritten).FirstOrDefault() is not { } name) return null;
+        return $"{name} has become {(present[name] is { } value ? SpaceText.Seen(value) : "empty")}";
     }
 
     private ObjectProtocol.Refused RefusalOf(SettledReason reason)

@@ -23,9 +23,9 @@ internal static class MapCalls
         {
             if (await ReadStoredItemAsync(call).ConfigureAwait(false) is not { } old) return false;
             var changes = ParseItem(call, call.Text("key"));
-            // In a group, another spelling is another property.
-            var written = call.Has("groupMap") ? changes : changes.InOwnSpelling(old);
-            await WriteAsync(call, written, replacesItem: IsNull(old) || IsNull(changes)).ConfigureAwait(false);
+            if (call.Has("groupMap"))
+                return await PageItemWriter.TryUpdateInGroupAsync(await call.GetObjectAtVersionAsync().ConfigureAwait(false), changes).ConfigureAwait(false);
+            await WriteAsync(call, changes.InOwnSpelling(old), replacesItem: IsNull(old) || IsNull(changes)).ConfigureAwait(false);
             return true;
         }),
         Once("map.increment", IncrementAsync),
@@ -110,10 +110,18 @@ internal static class MapCalls
 
     private static async Task SaveWithRulesAsync(CallArguments call, Literal.Map opened, StoredItem form)
     {
-        var now = await ReadStoredItemAsync(call).ConfigureAwait(false) ?? throw GroupForms.Removed(form.Key);
-        var edits = GroupForms.Edits(opened, form, null, now.Properties, out var conflicts);
-        await GroupForms.RequireNoConflictAsync(form.Key, conflicts, query => call.AskAsync<string[]>(query)).ConfigureAwait(false);
-        await WriteAsync(call, edits, replacesItem: false).ConfigureAwait(false);
+        var map = await call.GetObjectAtVersionAsync().ConfigureAwait(false);
+        while (true)
+        {
+            var now = await ReadStoredItemAsync(call).ConfigureAwait(false) ?? throw GroupForms.Removed(form.Key);
+            var edits = GroupForms.Edits(opened, form, null, now.Properties, out var conflicts);
+            await GroupForms.RequireNoConflictAsync(form.Key, conflicts, query => call.AskAsync<string[]>(query)).ConfigureAwait(false);
+            if (TransactionDraft.Differences(now.Properties, edits.Properties).Count == 0) return;
+
+            // Another write may have come since the reading.
+            var change = new MapMessages.Change(now, edits);
+            if (await CollectionObject.TryApplyAsync(map, change, MapMessages.ChangedMeanwhile, CancellationToken.None).ConfigureAwait(false)) return;
+        }
     }
 
     // Edits a list, like JavaScript's splice: removes 'count' items at 'index', and inserts 'items'.

@@ -16,6 +16,15 @@ internal static class PageItemWriter
         foreach (var part in ItemBatches.For(map.View, changed)) await map.ApplyAsync(new MapMessages.Put(part)).ConfigureAwait(false);
     }
 
+    /// <summary>Sets properties of an item in a group. Returns false if the item is missing, because a put would undo its removal.</summary>
+    public static async Task<bool> TryUpdateInGroupAsync(ObjectHandle map, StoredItem changes)
+    {
+        var changed = await map.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.New([changes])).ConfigureAwait(false);
+        if (changed is not [var item]) return true;
+        var update = new GroupMapMessages.Update(item);
+        return await CollectionObject.TryApplyAsync(map, update, AdditionMessages.NoSuchItem, CancellationToken.None).ConfigureAwait(false);
+    }
+
     /// <summary>Returns true if <see cref="TryAddAsync"/> can write an item. A map of a group takes each item as a transaction of its own.</summary>
     public static bool CanAdd(ObjectHandle map, StoredItem item) => map.View is null && ItemFields.FitsMainField(item);
 

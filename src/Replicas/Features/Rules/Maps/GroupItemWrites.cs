@@ -16,6 +16,7 @@ internal static class GroupItemWrites
         var refusal = command switch
         {
             AdditionMessages.Add(var key, var amounts) => Increment(key, amounts, items, operations),
+            GroupMapMessages.Update(var item) => items[item.Key] is null ? AdditionMessages.NoSuchItem : Write(item, items, operations),
             MapMessages.Change(var seen, var written) => IsUnchanged(seen, written, items) ? Write(written, items, operations) : MapMessages.ChangedMeanwhile,
             MapMessages.Put { Items: [var item] } => Write(item, items, operations),
             MapMessages.Remove(var key) => Remove(key, items, operations),

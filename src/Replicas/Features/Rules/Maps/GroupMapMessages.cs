@@ -54,12 +54,18 @@ internal static class GroupMapMessages
         }
     }
 
+    /// <summary>Sets properties of an item, as the command of a <see cref="Write"/>. Unlike a put, it refuses a missing item.</summary>
+    public sealed record Update(StoredItem Item) : GroupTextMessages.GroupCommand;
+
     /// <summary>Puts items with distinct keys into a map of a group, in few transactions. If the rules refuse one item, none is written.</summary>
     /// <param name="Map">The map.</param>
     /// <param name="Items">The items.</param>
     /// <param name="Fallbacks">Other forms of some items, each of which is tried if the item with its key is refused.</param>
     public sealed record PutAll(string Map, StoredItem[] Items, StoredItem[] Fallbacks) : IObjectCommand
     {
+        /// <summary>Items as an import has read them. An item is refused if it would overwrite a later change of its counterpart here.</summary>
+        public StoredItem[] Seen { get; init; } = [];
+
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
             CommandHelpers.Refuse($"object {target.Id} is {TypeTitles.Of(target)}, not a group", out why);
@@ -67,7 +73,7 @@ internal static class GroupMapMessages
 
     /// <summary>Judges the put of each item alone, after the earlier ones that pass. It writes nothing.</summary>
     /// <remarks>The answer is an array of strings: for each item the reason of its refusal, or an empty string.</remarks>
-    public sealed record JudgeEach(string Map, StoredItem[] Items) : IObjectQuery
+    public sealed record JudgeEach(PutAll Put) : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => NoMaps(target);
