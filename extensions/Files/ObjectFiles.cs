@@ -141,7 +141,7 @@ public static class ObjectFiles
         options ??= new();
         if (options.FinalOnly) source = GroupMapHandle.FinalItemsOf(source);
         if (source.TypeId == TextType.Id) return await WriteTextAsync(new(source), to, cancel).ConfigureAwait(false);
-        var rows = await ExportRows.OfAsync(source, options.Format, cancel).ConfigureAwait(false);
+        var rows = await ExportRows.OfAsync(source, cancel).ConfigureAwait(false);
         char mark = options.Decimal == DecimalMark.Comma ? ',' : '.';
         return options.Format switch
         {

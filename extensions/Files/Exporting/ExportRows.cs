@@ -18,9 +18,9 @@ internal sealed record ExportRows(string? ValueName, Func<IAsyncEnumerable<Liter
 
     /// <summary>Returns the current rows of an object.</summary>
     /// <exception cref="HhsException">The object's type has no rows.</exception>
-    public static async Task<ExportRows> OfAsync(ObjectHandle source, FileFormat? format, CancellationToken cancel) => source.TypeId switch
+    public static async Task<ExportRows> OfAsync(ObjectHandle source, CancellationToken cancel) => source.TypeId switch
     {
-        _ when await GroupMapHandle.FindAsync(source, cancel).ConfigureAwait(false) is { } map => await GroupAsync(map, format, cancel).ConfigureAwait(false),
+        _ when await GroupMapHandle.FindAsync(source, cancel).ConfigureAwait(false) is { } map => await GroupAsync(map, cancel).ConfigureAwait(false),
         RecordType.Id => new(null, Of(Items(await ItemsAsync(source, cancel).ConfigureAwait(false)))),
         LogType.Id => await LogAsync(source, cancel).ConfigureAwait(false),
         SequenceType.Id => new("item", Of(await new SequenceHandle(source).ItemsAsync(cancel: cancel).ConfigureAwait(false))),
@@ -33,15 +33,12 @@ internal sealed record ExportRows(string? ValueName, Func<IAsyncEnumerable<Liter
 
     private static Func<IAsyncEnumerable<Literal>> Of(IEnumerable<Literal> rows) => rows.ToAsyncEnumerable;
 
-    // JSON gets no versions, because programs read it, and expect only the items' properties.
-    private static async Task<ExportRows> GroupAsync(GroupMapHandle map, FileFormat? format, CancellationToken cancel)
+    private static async Task<ExportRows> GroupAsync(GroupMapHandle map, CancellationToken cancel)
     {
         var items = SortedByKey(await map.Items.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get(), null, cancel).ConfigureAwait(false));
         if (map.Fields.FirstOrDefault(field => field.Value.Name == "order").Key is { } order)
             items = [.. items.OrderBy(item => item.Properties.Text(order), StringComparer.Ordinal)];
-        var rows = Items(items);
-        if (format is not (FileFormat.Json or FileFormat.Jsonl))
-            rows = [.. rows.Zip(items, (row, item) => row.With(RowVersion.Column, RowVersion.Of(map, item)))];
+        Literal.Map[] rows = [.. Items(items).Zip(items, (row, item) => row.With(RowVersion.Column, RowVersion.Of(map, item)))];
         return new(null, Of(rows)) { Declared = map.Fields.Keys };
     }
 

@@ -40,8 +40,8 @@ internal class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions option
     public override async Task BeginAsync(IImportSource source, CancellationToken cancel)
     {
         foreach (string name in type?.Properties ?? []) _names.Add(name);
-        string[] columns = [.. ColumnsOf(source).Where(column => column != RowVersion.Column)];
-        HasVersions = source.Columns.Any(column => column.Name == RowVersion.Column);
+        string[] all = ColumnsOf(source), columns = [.. all.Where(column => column != RowVersion.Column)];
+        HasVersions = all.Contains(RowVersion.Column);
         if (Map is not null) await LoadItemsAsync(Map, cancel).ConfigureAwait(false);
         if (Options.Key is { } requested) _key = PropertyNames.Find(columns, requested);
         else if (columns.Contains(KeyBesideKey)) _key = KeyBesideKey;
