@@ -16,6 +16,9 @@ internal sealed class GroupMapWriter(GroupMapHandle map, ItemType type, ImportOp
     protected override int ProblemsMax => int.MaxValue;
 
     /// <inheritdoc/>
+    protected override bool IsSharedText(string property) => map.Fields.GetValueOrDefault(property)?.Name == TextFields.TypeName;
+
+    /// <inheritdoc/>
     protected override Literal? ValueOf(string key, string property, Literal? value, string? text)
     {
         var stored = Items.GetValueOrDefault(key)?.Properties[property];

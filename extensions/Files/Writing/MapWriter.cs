@@ -70,6 +70,9 @@ internal class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions option
     /// <summary>True if a column may become a property that neither the item type nor an item has.</summary>
     protected virtual bool TakesNewProperties => true;
 
+    /// <summary>Returns true if a property is a shared text, which may be longer than other values.</summary>
+    protected virtual bool IsSharedText(string property) => false;
+
     /// <summary>Returns the value to store for a cell.</summary>
     protected virtual Literal? ValueOf(string key, string property, Literal? value, string? text) => value;
 
@@ -308,7 +311,7 @@ internal class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions option
             string name = column == ItselfColumn ? column : _names.Of(WithoutSlash(column));
             why = $"'{Reject.Excerpt(column)}' cannot be a property: it has no name, or one that is too long";
             if (name.Length is 0 or >= RecordPayloads.NameUnitsMax) return false;
-            if (value is not null && SizeError(value) is { } sizeError)
+            if (value is not null && !IsSharedText(name) && SizeError(value) is { } sizeError)
             {
                 why = $"'{column}': {sizeError}";
                 return false;

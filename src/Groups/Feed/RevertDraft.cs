@@ -20,7 +20,7 @@ internal sealed class RevertDraft(TransactionDraft draft, TextIds ids)
         if (!Equals(present, after)) return false;
 
         // The draft guards a put and an update by itself, but lets a removal win.
-        if (present is not null) draft.RequireUnchanged(map, key, change.Properties);
+        if (present is not null) draft.RequireUnchanged(map, key);
         Add(map, before is null ? GroupPayloads.Delete(key) : GroupPayloads.Put(key, before));
         return true;
     }

@@ -124,6 +124,7 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
         {
             if (transaction["ops"] is Literal.Array { Items: [] }) return RefusalOf(OnlyNotice);
             if (outbox.WhyNotWritable is { } unwritable) return new(unwritable);
+            if (IsUndoneItem(known)) transaction = GroupConflicts.Overwriting(transaction, now.Settlement.Explain(id)!, now.Settlement);
             if (SettleConflicts(known, now, ref transaction) is { } unseen) return unseen;
             if (WhyUnfit(transaction) is { } unfit) return new(unfit);
             if (RefusalAt(now, transaction) is { } refused) return refused;
@@ -134,6 +135,10 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
         IsChangingOutbox = false;
         return null;
     }
+
+    // Such an entry has a put, which would replace concurrent edits that its condition does not name. So its retry writes only the differences.
+    private static bool IsUndoneItem(KnownWrite known) =>
+        known.Write.Number == 0 && EntryJudge.IsUndone(known.Verdict!.Reason) && !GroupTransactions.IsAmendment(known.Write.Transaction);
 
     // A retry overwrites only values that the user knows. Its refusal shows her any others, so she can then retry again.
     private ObjectProtocol.Refused? SettleConflicts(KnownWrite known, ViewFrame now, ref Literal.Map transaction)
@@ -160,7 +165,7 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
     };
 
     private Reject? WhyUnfit(Literal.Map transaction) =>
-        TransactionLimits.Check(transaction) ?? (GroupTransactions.FormatOf(transaction) > view.Format ? NeedsRaise : null);
+        TransactionLimits.Check(transaction, view.Shown.Rules) ?? (GroupTransactions.FormatOf(transaction) > view.Format ? NeedsRaise : null);
 
     private void Add(Literal.Map transaction, List<ContentHash> written)
     {

@@ -76,7 +76,7 @@ internal sealed class PutPlanner(GroupView view, GroupMapMessages.PutAll put)
 
         var transaction = draft.ToPayload();
         if (draft.LacksConditions && items.Length > 1) return new(TooManyConditions);
-        if (TransactionLimits.Check(transaction) is { } malformed) return new(malformed);
+        if (TransactionLimits.Check(transaction, _planned.Rules) is { } malformed) return new(malformed);
         (var verdict, _planned) = _planned.Judge(transaction, view.OwnAuthor);
         if (verdict.Reason is { } reason) return RefusalOf(reason);
         Transactions.Add(transaction);

@@ -19,7 +19,7 @@ internal sealed record UnsentTyping(ContentHash Write, Literal.Map Transaction, 
         var transaction = Transaction.With("ops", GroupTextWriter.TransactionOf(place, joined)["ops"]!);
 
         // A rule may limit what one write does.
-        bool isAllowed = TransactionLimits.Check(transaction) is null && Before.Judge(transaction, author).Verdict.IsLive;
+        bool isAllowed = TransactionLimits.Check(transaction, Before.Rules) is null && Before.Judge(transaction, author).Verdict.IsLive;
         return isAllowed ? this with { Transaction = transaction, Operation = joined } : null;
     }
 

@@ -53,11 +53,16 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
         foreach (var each in WithTextEdits(map, key, WithOrder(map, operation))) Append(map, RequireSeenValues(map, each));
     }
 
-    /// <summary>Adds the condition that some properties of an item are as they were before the transaction.</summary>
-    public void RequireUnchanged(string map, string key, IEnumerable<string> properties)
+    /// <summary>Makes the removal of an item, which must follow, depend on its being as it was before the transaction.</summary>
+    public void RequireUnchanged(string map, string key)
     {
         if (ItemsBefore(map)[key] is not { } item) return;
-        if (Equal(map, key, properties.Select(name => KeyValuePair.Create(name, item[name] ?? ItemMap.Null))) is { } same) _itemConditions.Add(same);
+        var names = item.Entries.ToArray().Select(property => property.Key).Union(RulesOf(map)?.FieldNames ?? []);
+        var isSmall = names.ToLookup(name => PayloadValue.IsWithinLimit(item[name] ?? ItemMap.Null));
+        if (Equal(map, key, isSmall[true].Select(name => KeyValuePair.Create(name, item[name] ?? ItemMap.Null))) is { } same) _itemConditions.Add(same);
+
+        // A long text does not fit into a condition, but into the `was` of an update.
+        foreach (string name in isSmall[false]) Add(map, GroupPayloads.Update(key, Literal.Map.Of((name, ItemMap.Null))), Literal.Map.Empty);
     }
 
     public Literal.Map ToPayload()
