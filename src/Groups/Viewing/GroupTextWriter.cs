@@ -11,7 +11,7 @@ namespace Hhs.Groups;
 /// <param name="outbox">Tells whether the last write can still change.</param>
 internal sealed class GroupTextWriter(GroupView view, ContentWriter writer, IOutbox outbox)
 {
-    private readonly RecentCache<string, ContentHash[]> _marked = new(MarksMax);
+    private readonly RecentCache<(string Mark, Position? Shown), ContentHash[]> _marked = new(MarksMax);
     private readonly RecentCache<TextPlace, TextPlace> _typedIn = new(MarksMax);
 
     /// <summary>Returns true for the commands that <see cref="Write"/> takes.</summary>
@@ -58,11 +58,14 @@ internal sealed class GroupTextWriter(GroupView view, ContentWriter writer, IOut
     private ObjectProtocol.Refused? Edit(GroupTextMessages.Write command, Position? shown, List<ContentHash> written)
     {
         string? mark = (command.Command as GroupTextMessages.Edit)?.Mark;
-        if (mark is not null && _marked.Find(mark) is { } earlier)
+        if (mark is not null && _marked.Find((mark, shown)) is { } earlier)
         {
             written.AddRange(earlier);
             return null;
         }
+
+        // The editor has lost the answer, and the group the version with its typing. It reads the text again, and repeats the edit on that.
+        if (mark is not null && view.Marks?.Has(mark) == true) return view.Marks.WasOn(mark, shown) ? new(ContentRequests.UnknownVersion(view.Id)) : null;
         var (place, now) = (command.Text, view.Texts.Present(command.Text));
         if ((shown is null ? now : view.Texts.Find(place, shown)) is not { } seen) return new(ContentRequests.UnknownVersion(view.Id));
         var typed = view.TextIds.Number(OperationOf(command, seen), now);
@@ -73,7 +76,11 @@ internal sealed class GroupTextWriter(GroupView view, ContentWriter writer, IOut
         if (fitting.IsEmpty) written.Add(view.NewVersion());
         else if (Type(command, fitting, now, written) is { } refused) return refused;
 
-        if (mark is not null) _marked.Set(mark, [written[^1]]);
+        if (mark is not null)
+        {
+            _marked.Set((mark, shown), [written[^1]]);
+            view.Marks?.Add(mark, shown);
+        }
         if (shown is null) return null;
         var result = seen == now ? view.Texts.Present(place) : new TextRewriter(seen, typed).Rewrite();
         if (result is not null) view.Texts.Keep(place, [written[^1]], result, shown);

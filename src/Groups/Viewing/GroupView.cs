@@ -83,6 +83,9 @@ internal sealed class GroupView(ContentHash groupId, IRandomSource random, Shown
 
     public TextVersions Texts => field ??= new(this);
 
+    /// <summary>Null if the view has no store.</summary>
+    public EditMarks? Marks { get; set; }
+
     public TextUndoList TextUndo { get; } = new();
 
     /// <summary>The last write, if an editor has made it and nothing has changed since.</summary>

@@ -281,7 +281,7 @@ export class Binding {
       const mayBeReplayed = (this.#text.isOfServer || this.#text.isOfGroup) && this.#text.id === this.#id;
       if (!mayBeReplayed || !['Declined', 'InvalidOperation'].includes(failure.code)) throw failure;
     }
-    return rebase(edit, base, call.splices);
+    return rebase(edit, base, call.splices, this.#text.isOfGroup ? call.stamp : undefined);
   }
 
   #takeSelection() {

@@ -28,7 +28,7 @@ export async function writeKeptEdits(store, link) {
 
 /**
  * @param {import('./link.js').Link} link
- * @param {{ shown?: string, splices: import('./rebase.js').Splice[] }} kept
+ * @param {{ shown?: string, stamp: string, splices: import('./rebase.js').Splice[] }} kept
  */
 async function write(link, { shown, ...edit }) {
   try {
@@ -36,7 +36,7 @@ async function write(link, { shown, ...edit }) {
   } catch (failure) {
     if (shown === undefined || failure.code !== 'Declined') throw failure;
     const { rebase } = await import('./rebase.js');
-    await rebase(call => link.call('text.edit', { ...edit, length: undefined, splices: [], ...call }), shown, edit.splices);
+    await rebase(call => link.call('text.edit', { ...edit, length: undefined, splices: [], ...call }), shown, edit.splices, edit.stamp);
   }
 }
 

@@ -16,15 +16,16 @@ export const NoVersion = ['none'];
  * @param {Edit} edit
  * @param {string} shown The editor's text before the typing.
  * @param {Splice[]} typed
+ * @param {string} [stamp] For a group, that of the first attempt. The group writes nothing if that attempt has lost only its answer.
  * @returns {Promise<Edited>}
  */
-export async function rebase(edit, shown, typed) {
+export async function rebase(edit, shown, typed, stamp = newStamp()) {
   const { version: at, splices: all } = await edit({ at: [] });
   const present = applied('', all);
   const isWritten = present === applied(shown, typed);   // the first attempt has lost only its answer
   const shifted = isWritten ? [] : differences(shown, present).reduce(shiftedOver, typed);
-  const { version, splices } = await edit({ at, splices: shifted, stamp: newStamp() });
-  const result = applied(applied(present, shifted), splices);
+  const { written, version, splices } = await edit({ at, splices: shifted, stamp });
+  const result = applied(`${written}` === `${at}` ? present : applied(present, shifted), splices);
   return { written: NoVersion, version, splices: differences(applied(shown, typed), result) };
 }
 

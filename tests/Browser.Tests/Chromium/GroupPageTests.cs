@@ -236,6 +236,47 @@ public sealed class GroupPageTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Typing_whose_answer_was_lost_with_the_leading_tab_appears_once_although_the_text_has_changed()
+    {
+        var browser = await chromium.StartAsync();
+        var leader = await OpenAsync(browser, relay: null);
+        await RunAsync(leader, """
+            const house = await h.group('house', { rules: { maps: { Agenda: { fields: { notes: 'text' }, add: {}, edit: {} } } } });
+            await house.map('Agenda').put('roof', { notes: 'leaks' });
+            """);
+        var tab = await OpenAsync(browser, relay: null);
+        await RunAsync(tab, """
+            const { bindText } = await import('./textarea.js');
+            window.notes = (await h.group('house')).map('Agenda').text('roof', 'notes');
+            window.area = document.body.appendChild(document.createElement('textarea'));
+            const edit = notes.edit.bind(notes), leaderHasGone = new Promise(done => window.goOn = done);
+            notes.edit = async call => {
+              if (call.splices?.length > 0 && !window.isWritten) {
+                await edit(call);
+                window.isWritten = true;
+                await leaderHasGone;
+              }
+              return edit(call);
+            };
+            bindText(notes, area);
+            await until(() => !area.readOnly && area.value === 'leaks');
+            area.setRangeText('It ', 0, 0, 'end');
+            area.dispatchEvent(new Event('input'));
+            await until(() => window.isWritten);
+            await notes.insert(8, '!');
+            """);
+
+        await leader.CloseAsync();
+
+        await RunAsync(tab, """
+            await notes.all();
+            goOn();
+            await until(() => area.value.endsWith('!'));
+            same([area.value, await notes.all()], ['It leaks!', 'It leaks!']);
+            """);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task Two_members_type_into_one_text_with_cursors_and_undo_and_an_editor_outlasts_the_leading_tab()
     {
         const string Tools = """
