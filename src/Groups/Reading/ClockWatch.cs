@@ -4,7 +4,7 @@ namespace Hhs.Groups;
 internal sealed class ClockWatch
 {
     private readonly GroupEnvironment _environment;
-    private long _sealedAt;    // The time of the newest seal that was read since the start.
+    private long _sealedAt;    // The time of the newest seal that was read.
     private long _writtenAt;   // This device's time at the newest of its writes that was read.
 
     public ClockWatch(OwnKeys own, GroupReader reader, GroupEnvironment environment)
@@ -29,6 +29,11 @@ internal sealed class ClockWatch
             return _sealedAt - now > SecondsMax || (_writtenAt <= now && _writtenAt - _sealedAt > SecondsMax);
         }
     }
+
+    /// <summary>Adds the times to a snapshot, because a start from that reads no earlier seal.</summary>
+    public void Save(FieldWriter writer) => writer.Long(_sealedAt).Long(_writtenAt);
+
+    public void Restore(FieldReader reader) => (_sealedAt, _writtenAt) = (reader.Long(), reader.Long());
 
     private const int SecondsMax = 5 * 60;
 }

@@ -24,6 +24,7 @@ internal sealed class GroupSnapshot
         {
             read.Place.Write(fields.Hash(parts.Loader.Origin!.File)).Hash(reader.At).List(reader.Guesses, guess => fields.Hash(guess.Key).Hash(guess.Value));
             fields.Bytes(read.State.Numbers.Rows.Span).Bytes(read.Start.Numbers.Rows.Span);
+            parts.Clock.Save(fields);
         }
 
         var writer = new SnapshotWriter();
@@ -58,5 +59,6 @@ internal sealed class GroupSnapshot
         foreach (var (guessed, key) in guesses) parts.Reader.Guesses.Add(guessed, key);
         parts.Reader.At = at;
         parts.Reader.Replace(new(place.ChapterId, new(items[1], startNumbers)) { State = new(items[0], numbers), Place = place }, isRewind: false);
+        parts.Clock.Restore(_fields);
     }
 }
