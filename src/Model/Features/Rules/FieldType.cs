@@ -51,6 +51,9 @@ internal sealed record FieldType(string Name, bool IsOptional)
         _ => null,
     };
 
+    public static bool IsOrder(string text) =>
+        text is { Length: <= OrderCharactersMax } and [.., not '0'] && text.All(unit => char.IsAsciiDigit(unit) || char.IsAsciiLetterLower(unit));
+
     public override string ToString() => IsOptional ? Name + "?" : Name;
 
     private int Places => Name[^2] - '0';
@@ -67,7 +70,4 @@ internal sealed record FieldType(string Name, bool IsOptional)
         "map" => RuleKind.Map,
         _ => null,
     };
-
-    private static bool IsOrder(string text) =>
-        text is { Length: <= OrderCharactersMax } and [.., not '0'] && text.All(unit => char.IsAsciiDigit(unit) || char.IsAsciiLetterLower(unit));
 }

@@ -19,6 +19,7 @@ internal sealed class ItemMap : MemberState
     private readonly int _savedVersion;
     private readonly ImmutableSortedDictionary<string, GroupItem?> _changes;   // Null hides a saved item.
     private volatile FieldIndex[] _fieldIndexes = [];   // A cache, with the newest first.
+    private volatile LastOrder? _lastOrder;   // A cache.
 
     public ItemMap(ItemTable saved, int savedVersion, int count, ImmutableSortedDictionary<string, GroupItem?>? changes = null) =>
         (Saved, _savedVersion, Count, _changes) = (saved, savedVersion, count, changes ?? NoChanges);
@@ -98,11 +99,14 @@ internal sealed class ItemMap : MemberState
     {
         int others = Find(key) is null ? Count : Count - 1;
         var changes = item is null && Saved.Find(key, _savedVersion) is null ? _changes.Remove(key) : _changes.SetItem(key, item);
-        return new(Saved, _savedVersion, item is null ? others : others + 1, changes) { _fieldIndexes = IndexesWith(key, item), Hiddens = Hiddens };
+        return new(Saved, _savedVersion, item is null ? others : others + 1, changes)
+        {
+            _fieldIndexes = IndexesWith(key, item), _lastOrder = _lastOrder?.With(key, item), Hiddens = Hiddens,
+        };
     }
 
     public ItemMap WithHiddens(ImmutableSortedDictionary<string, ItemMap> hiddens) =>
-        hiddens == Hiddens ? this : new(Saved, _savedVersion, Count, _changes) { _fieldIndexes = _fieldIndexes, Hiddens = hiddens };
+        hiddens == Hiddens ? this : new(Saved, _savedVersion, Count, _changes) { _fieldIndexes = _fieldIndexes, _lastOrder = _lastOrder, Hiddens = hiddens };
 
     /// <summary>Returns the index of a property. The first call reads all items, and the versions that derive from this one afterwards inherit it.</summary>
     public FieldIndex IndexOn(string field)
@@ -113,8 +117,12 @@ internal sealed class ItemMap : MemberState
         return built;
     }
 
+    /// <summary>Returns the highest order in a property. The first call reads all items, as that of <see cref="IndexOn"/> does.</summary>
+    public LastOrder LastOrderIn(string field) =>
+        _lastOrder is { } known && known.Field == field ? known : _lastOrder = LastOrder.Find(field, ToSorted());
+
     /// <summary>Takes over the indexes of a map that has the same items.</summary>
-    public void ShareIndexesOf(ItemMap equal) => _fieldIndexes = equal._fieldIndexes;
+    public void ShareIndexesOf(ItemMap equal) => (_fieldIndexes, _lastOrder) = (equal._fieldIndexes, equal._lastOrder);
 
     /// <inheritdoc/>
     public override Reject? Check(Literal.Map operation) => WriteFormats.CheckOperation(operation);

@@ -133,9 +133,8 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
             return operation;
         }
         if (operation.Text("action") == "update") return operation.With("value", properties.Without(field));
-        string? last = LastOrders.GetValueOrDefault(map)
-            ?? ItemsOf(map).Items.Select(item => ItemOrders.OrderOf(item.Value, rules)).Max(StringComparer.Ordinal);
-        LastOrders[map] = ItemOrders.After(last ?? "", GroupPayloads.KeyOf(operation));
+        string last = LastOrders.GetValueOrDefault(map) ?? ItemsOf(map).LastOrderIn(field).Order;
+        LastOrders[map] = ItemOrders.After(last, GroupPayloads.KeyOf(operation));
         return operation.With("value", properties.With(field, LastOrders[map]));
     }
 

@@ -29,6 +29,23 @@ public sealed class FieldIndexTests
         }
     }
 
+    [Fact]
+    public void A_version_has_the_last_order_that_a_scan_finds_and_searches_only_if_the_last_item_has_changed()
+    {
+        var (random, items) = (new Random(1), ItemMap.Empty);
+        Literal[] values = ["1", "a", "a1", "b", "z0", "~", 7];
+        for (int step = 0; step < 1_000; step++)
+        {
+            var (before, key) = (items.LastOrderIn("place"), $"k{random.Next(5)}");
+            items = Saved(items.With(key, random.Next(4) == 0 ? null : Literal.Map.Of(("place", values[random.Next(values.Length)]))), items);
+
+            var after = items.LastOrderIn("place");
+            var valid = items.Items.Select(item => item.Value.Text("place") ?? "").Where(order => order is not ("z0" or "~"));
+            Assert.Equal(valid.Max(StringComparer.Ordinal) ?? "", after.Order);
+            if (before.Key != key && after.Key != key) Assert.Same(before, after);
+        }
+    }
+
     private static ItemMap Saved(ItemMap items, ItemMap other)
     {
         var saved = ItemTableBuilder.Build([items, other], []).ToMaps()[0];
