@@ -143,14 +143,23 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
     // A retry overwrites only values that the user knows. Its refusal shows her any others, so she can then retry again.
     private ObjectProtocol.Refused? SettleConflicts(KnownWrite known, ViewFrame now, ref Literal.Map transaction)
     {
-        if (RefusalAt(now, transaction)?.More is not SpaceRefusal { Reason: SettledReason.RuleFails { Reason: ItemConflicts.Reason } conflict }) return null;
         var account = now.Settlement.Explain(known.Write.Id)!;
+        var (reason, verdict) = ((RefusalAt(now, transaction)?.More as SpaceRefusal)?.Reason, known.Verdict!.Reason);
+        if (reason is SettledReason.ConditionFails failed && SeenConditions.AsWas(account, transaction) is { } renewable)
+        {
+            if (failed.Index < renewable.Require.Count) return null;
+            account = renewable;
+        }
+        else if (!ItemConflicts.IsConflict(reason))
+        {
+            return null;
+        }
         var conflicts = new GroupConflicts(account, now.Settlement);
 
         // Each command of `hhs` is a process of its own, which does not know what an earlier one has shown.
-        bool areKnown = known.ShownConflicts is { } shown ? shown == conflicts.Digest : ItemConflicts.IsConflict(known.Verdict!.Reason);
+        bool areKnown = known.ShownConflicts is { } shown ? shown == conflicts.Digest : ItemConflicts.IsConflict(verdict) || conflicts.AreShownBy(verdict);
         known.ShownConflicts = conflicts.Digest;
-        if (!areKnown) return RefusalOf(new(conflicts.WithValues(conflict), null, GroupReasons.Of(conflicts.WithValues(conflict))));
+        if (!areKnown && conflicts.Reason is { } conflict) return RefusalOf(new(conflict, null, GroupReasons.Of(conflict)));
         transaction = GroupConflicts.Overwriting(transaction, account, now.Settlement);
         return null;
     }

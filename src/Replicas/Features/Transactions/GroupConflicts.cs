@@ -28,6 +28,11 @@ internal sealed class GroupConflicts
     public ContentHash Digest =>
         CanonicalJson.Hash(new Literal.Array([.. _found.Select(each => new Literal.Array(each.Map, each.Key, each.Property, each.Present ?? ItemMap.Null))]));
 
+    /// <summary>Returns true if the reason of a failed condition has shown all present values. It names only one.</summary>
+    public bool AreShownBy(SettledReason? reason) =>
+        reason is SettledReason.ConditionFails(_, Literal.Map seen) && _found is [var only]
+        && new Literal.Array(Literal.Map.Of(("value", only.Present ?? ItemMap.Null))).Equals(seen[ItemLayout.Field(only.Key, only.Property)]);
+
     /// <summary>Adds both values to the reason of a conflict in the review, and notes that the user has been shown them.</summary>
     public static Explanation Show(Explanation account, Settlement now)
     {
@@ -44,6 +49,9 @@ internal sealed class GroupConflicts
         foreach (var (map, operation) in account.Operations) draft.Add(map.Name, operation.Without("was"), Literal.Map.Empty);
         return draft.ToPayload();
     }
+
+    /// <summary>The reason of the first conflict, or null if there is none.</summary>
+    public SettledReason.RuleFails? Reason => _found is [var first, ..] ? WithValues(new(first.Map, first.Key, ItemConflicts.Reason)) : null;
 
     public SettledReason.RuleFails WithValues(SettledReason.RuleFails conflict)
     {

@@ -15,7 +15,7 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
     private readonly List<(string Map, Literal.Map Payload)> _operations = [];
     private readonly Dictionary<string, ItemMap> _written = new(StringComparer.Ordinal);
     private readonly HashSet<(string Map, string Key)> _unsealed = [];   // The items that build on an own write which is not final.
-    private readonly List<Literal> _counterConditions = [], _itemConditions = [];
+    private readonly List<Literal> _counterConditions = [], _itemConditions = [], _seenConditions = [];
 
     /// <summary>The payloads of the <see cref="CounterStarts"/> that would let this transaction's increments add up with concurrent ones.</summary>
     public List<Literal.Map> Starts { get; } = [];
@@ -68,8 +68,10 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
     public Literal.Map ToPayload()
     {
         var plain = SpacePayloads.Transact(require, _operations, isReviewed);
-        if (_counterConditions.Count + _itemConditions.Count == 0) return plain;
-        return plain.With("require", new Literal.Array([.. require, .. ConditionsThatFit(plain)]));
+        if (_counterConditions.Count + _itemConditions.Count + _seenConditions.Count == 0) return plain;
+        Literal[] added = [.. ConditionsThatFit(plain)];
+        int seen = added.Intersect(_seenConditions).Except(_counterConditions.Concat(_itemConditions)).Count();
+        return SeenConditions.Mark(plain.With("require", new Literal.Array([.. require, .. added])), seen);
     }
 
     /// <summary>Returns the properties whose values differ from those of an item. A null property and a missing one are the same.</summary>
@@ -149,11 +151,11 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
         {
             case ("put", null) when hasWas: return operation.With("was", Literal.Map.Empty);
             case ("put", null) when rules.Edit is not null && ItemsBefore(map)[key] is null:
-                _itemConditions.Add(SpacePayloads.Condition(map, "absent", ItemLayout.Field(key, "")));
+                _seenConditions.Add(SpacePayloads.Condition(map, "absent", ItemLayout.Field(key, "")));
                 break;
             case ("update", { } item) when hasWas: return operation.With("was", Literal.Map.FromPairs([.. ValuesOf(item)]));
             case ("update", _) when ItemsBefore(map)[key] is { } item && Equal(map, key, ValuesOf(item)) is { } same:
-                _itemConditions.Add(same);
+                _seenConditions.Add(same);
                 break;
         }
         return operation;
@@ -189,7 +191,7 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
     {
         int bytesLeft = Math.Min(Limits.ConditionBytesMax - SizeOf(plain["require"]!), MemberView.OperationBytesMax - SizeOf(plain));
         List<Literal> fitting = [];
-        foreach (var condition in _counterConditions.Concat(_itemConditions).Distinct())
+        foreach (var condition in _counterConditions.Concat(_itemConditions).Concat(_seenConditions).Distinct())
         {
             int size = SizeOf(condition) + GroupingBytes;
             LacksConditions |= size > bytesLeft;
