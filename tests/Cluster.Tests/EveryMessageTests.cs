@@ -101,6 +101,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
         Say(new GetRemovedDevices.Result([], [], [space.Id]));
         Say(new GetMemberNodes.Result([], [space.Id]));
         Say(new PushSubscription("https://push.example/a", new byte[PushSubscription.KeyBytes], new byte[PushSubscription.SecretBytes], new byte[PushSubscription.KeyBytes]));
+        Say(new GroupMapMessages.PutAll("x", [new("key", true, Literal.Map.Empty)], []) { Seen = [new("key", null, Literal.Map.Empty)] });
         Say(new GroupTextMessages.View("texts", "key", "Text"));
         Say(1L);
         Say("x");

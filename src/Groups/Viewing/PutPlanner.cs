@@ -1,7 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Settling;
-using Hhs.Model.Types.Space;
 using Hhs.Replicas;
 
 namespace Hhs.Groups;

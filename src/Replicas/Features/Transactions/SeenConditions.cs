@@ -17,10 +17,11 @@ internal static class SeenConditions
         if (transaction.Text(GuardedObject.Nonce) is not { } nonce || !nonce.StartsWith(Prefix, StringComparison.Ordinal)) return null;
         if (!int.TryParse(nonce.AsSpan(Prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out int count)) return null;
         Literal.Map[] seen = [.. ((Literal.Array)transaction["require"]!).Items.ToArray().TakeLast(count).Cast<Literal.Map>()];
+        var byMap = seen.ToLookup(condition => condition.Text("member"));
         return account with
         {
             Require = [.. account.Require.SkipLast(count)],
-            Operations = [.. account.Operations.Select(each => (each.Member, WithWas(each.Payload, seen.Where(one => one.Text("member") == each.Member.Name))))],
+            Operations = [.. account.Operations.Select(each => (each.Member, WithWas(each.Payload, byMap[each.Member.Name])))],
         };
     }
 
