@@ -12,8 +12,7 @@ sealed class Bot : ReceiveActor
 {
     public Bot(HhsNode node, Ledger ledger)
     {
-        node.Groups.OpenAsync<House>("house").PipeTo(Self);
-        Receive<IGroup<House>>(house => Context.Subscribe(house, after: ledger.Position));
+        Context.Subscribe(() => node.Groups.OpenAsync<House>("house"), after: () => ledger.Position);
         Receive<FinalWrite<House>>(write =>
         {
             var booked = write.ChangesOf(house => house.Bookings).Where(change => change.IsAdded).Select(change => change.Key);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Hhs.Actors.Node;
 using Hhs.Groups;
@@ -66,24 +67,32 @@ public static class HhsActorContextExtensions
     /// <summary>Subscribes the actor to a group's feed. The actor receives a <see cref="FinalWrite{T}"/> for each final write after a position.</summary>
     /// <remarks>
     /// <para>
-    /// The subscription is a child actor, so it ends when your actor stops or restarts. A restart keeps the mailbox, though.
-    /// So ignore a write unless its <c>Sender</c> is the present subscription, which sends that write again.
+    /// Call it in the actor's constructor. The next write comes when your actor has handled the last one, so a restart skips none and repeats none.
+    /// An actor that stashes writes, as a persistent one does, must ignore a write whose <c>Sender</c> is an earlier subscription.
     /// </para>
     /// <para>
     /// It resumes after a temporary failure, such as the loss of a cluster node. After a permanent one, your actor receives a <see cref="Status.Failure"/>.
     /// </para>
     /// </remarks>
     /// <param name="context">The actor's <c>Context</c>.</param>
-    /// <param name="group">The group.</param>
-    /// <param name="after">The <see cref="FinalWrite{T}.Position"/> of the last write that the actor has handled, or null to begin with the oldest.</param>
+    /// <param name="open">Opens the group. It runs outside your actor, and again whenever the subscription resumes.</param>
+    /// <param name="after">
+    /// Reads the stored <see cref="FinalWrite{T}.Position"/> of the last handled write, or null to begin with the oldest.
+    /// It runs outside your actor, after that has handled the messages from before its restart.
+    /// </param>
     /// <returns>The subscription, which is the <c>Sender</c> of its messages. Pass it to <c>Context.Stop</c> to unsubscribe.</returns>
-    public static IActorRef Subscribe<T>(this IActorContext context, IGroup<T> group, string? after) where T : class
+    public static IActorRef Subscribe<T>(this IActorContext context, Func<Task<IGroup<T>>> open, Func<string?> after) where T : class
     {
-        ArgumentNullException.ThrowIfNull(group);
-        ReadBatches<FinalWrite<T>> read = (position, cancel) =>
-            group.FeedAsync(position, cancel).Select(write => new ChangeBatch<FinalWrite<T>>([write], write.Position));
-        string start = after ?? "";
-        return ArgumentChecks.NotNull(context).StartActor(Props.Create(() => new SubscriptionActor<FinalWrite<T>>(read, null, start)));
+        ArgumentNullException.ThrowIfNull(open);
+        ArgumentNullException.ThrowIfNull(after);
+        ReadBatches<FinalWrite<T>> read = ReadAsync;
+        return ArgumentChecks.NotNull(context).StartActor(Props.Create(() => new SubscriptionActor<FinalWrite<T>>(read, null, true)));
+
+        async IAsyncEnumerable<ChangeBatch<FinalWrite<T>>> ReadAsync(string? position, [EnumeratorCancellation] CancellationToken cancel)
+        {
+            var group = await open().WaitAsync(cancel).ConfigureAwait(false);
+            await foreach (var write in group.FeedAsync(position ?? after(), cancel).ConfigureAwait(false)) yield return new([write], write.Position);
+        }
     }
 
     // The library's collections send a first batch even if they are empty. An app's own implementation, such as a test double, only has the public method.
@@ -91,6 +100,6 @@ public static class HhsActorContextExtensions
         IActorContext context, IChangeBatches<TChange>? batches, ReadBatches<TChange> changesSince, AdaptBatch<TChange>? adapt = null) where TChange : class
     {
         var read = batches is null ? changesSince : (version, cancel) => batches.BatchesAsync(version, startsAtOnce: true, cancel);
-        return ArgumentChecks.NotNull(context).StartActor(Props.Create(() => new SubscriptionActor<TChange>(read, adapt, null)));
+        return ArgumentChecks.NotNull(context).StartActor(Props.Create(() => new SubscriptionActor<TChange>(read, adapt, false)));
     }
 }

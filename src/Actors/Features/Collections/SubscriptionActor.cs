@@ -21,12 +21,16 @@ internal delegate IEnumerable<TChange> AdaptBatch<TChange>(IReadOnlyList<TChange
 /// The queue of this actor is bounded too. When it is full, the actor closes the stream, and later resumes from the version of the last batch.
 /// So the queue holds at most <see cref="BacklogMax"/> messages and one batch, and the collection's log keeps the rest.
 /// </para>
+/// <para>
+/// A restart keeps the parent's mailbox. So a feed's window is one write, and none waits behind a write that fails.
+/// One write can still wait behind another message that fails. So a feed begins with an empty window, and only then reads the parent's position.
+/// </para>
 /// </remarks>
 internal sealed class SubscriptionActor<TChange> : HandlerActor, IWithTimers, IDisposable where TChange : class
 {
     private readonly ReadBatches<TChange> _read;
     private readonly AdaptBatch<TChange>? _adapt;
-    private readonly bool _canStartAgain;
+    private readonly bool _isFeed;
     private readonly Queue<object> _unsent = new();
     private CancellationTokenSource? _stream;
     private Phase _phase;
@@ -36,11 +40,11 @@ internal sealed class SubscriptionActor<TChange> : HandlerActor, IWithTimers, ID
 
     /// <param name="read">Reads the changes.</param>
     /// <param name="adapt">Changes each batch, or is null.</param>
-    /// <param name="after">The version after which the parent wants single changes, and never all items. Null begins with all items.</param>
-    public SubscriptionActor(ReadBatches<TChange> read, AdaptBatch<TChange>? adapt = null, string? after = null)
+    /// <param name="isFeed">True if the parent acts once on each change, and never wants all items.</param>
+    public SubscriptionActor(ReadBatches<TChange> read, AdaptBatch<TChange>? adapt = null, bool isFeed = false)
     {
         ActorNote.Begin(Context, "sends a collection's changes to its parent");
-        (_read, _adapt, _version, _canStartAgain) = (read, adapt, after, after is null);
+        (_read, _adapt, _isFeed) = (read, adapt, isFeed);
         Receive<BatchRead>(OnBatch);
         Receive<StreamEnded>(OnStreamEnded);
         Receive<Retry>(_ => OpenStream());
@@ -55,13 +59,18 @@ internal sealed class SubscriptionActor<TChange> : HandlerActor, IWithTimers, ID
 
     public void Dispose() => CloseStream();
 
-    protected override void PreStart() => OpenStream();
+    protected override void PreStart()
+    {
+        _phase = Phase.WaitingForParent;
+        if (_isFeed) SendWindow();
+        else OpenStream();
+    }
 
     private void OnBatch(BatchRead read)
     {
         if (read.Stream.IsCancellationRequested) return;
         var changes = _adapt?.Invoke(read.Batch.Changes, isFirst: _version is null) ?? read.Batch.Changes;
-        if (_version is null) _unsent.Enqueue(new CurrentItems<TChange>(changes.ToArray()));
+        if (_version is null && !_isFeed) _unsent.Enqueue(new CurrentItems<TChange>(changes.ToArray()));
         else foreach (var change in changes) _unsent.Enqueue(change);
         (_version, _phase, _failuresInARow) = (read.Batch.Version, Phase.Reading, 0);
         if (_unsent.Count >= BacklogMax)
@@ -83,7 +92,7 @@ internal sealed class SubscriptionActor<TChange> : HandlerActor, IWithTimers, ID
     private void RetryLater(HhsException failure)
     {
         // A stream that is declined at its start may have asked for a version that the collection no longer has.
-        if (_canStartAgain && _phase == Phase.Opening && failure.Why.Code == RejectCode.Declined) _version = null;
+        if (!_isFeed && _phase == Phase.Opening && failure.Why.Code == RejectCode.Declined) _version = null;
         if (++_failuresInARow == 1) Context.GetLogger().Warning("A subscription was interrupted, and will try again: {0}", failure.Message);
         _phase = Phase.WaitingToRetry;
         Timers.StartSingleTimer(nameof(Retry), new Retry(), TimeSpan.FromSeconds(Math.Min(_failuresInARow, RetrySecondsMax)));
@@ -109,7 +118,8 @@ internal sealed class SubscriptionActor<TChange> : HandlerActor, IWithTimers, ID
 
     private void SendWindow()
     {
-        for (int sent = 0; sent < WindowMax && _unsent.TryDequeue(out object? message); sent++) Context.Parent.Tell(message);
+        int size = _isFeed ? 1 : WindowMax;
+        for (int sent = 0; sent < size && _unsent.TryDequeue(out object? message); sent++) Context.Parent.Tell(message);
         Context.Parent.Tell(new Identify(null));
         _isWindowPending = true;
     }

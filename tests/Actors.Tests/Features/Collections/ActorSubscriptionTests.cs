@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Akka.Actor;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Groups;
 using Hhs.Model;
 
 namespace Hhs.Actors.Tests.Collections;
@@ -53,6 +54,35 @@ public sealed class ActorSubscriptionTests : TwoNodes
         {
             await todos.PutAsync(key, "milk");
             Assert.Equal(key, (await received.NextAsync<ItemChange<string>>()).Key);
+        }
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_final_write_that_waits_in_the_mailbox_during_a_restart_comes_once()
+    {
+        var node = await StartAsync();
+        var club = await node.Groups.OpenAsync<Club>("club", """{ "maps": { "Posts": { "add": {} } } }""");
+        using var positionsRead = new SemaphoreSlim(0);
+        ChannelReader<object>? received = null;
+        (var actor, received) = SubscribingActor.Start(node.System, context => context.Subscribe(() => Task.FromResult(club), ReadPosition));
+        await positionsRead.WaitAsync();
+        var busy = new TaskCompletionSource();
+        actor.Tell(busy.Task);
+        actor.Tell(new SubscribingActor.Crash());
+        await club.Map(maps => maps.Posts).PutAsync("a", new("first"));
+        await Eventually.Holds(() => ((ActorRefWithCell)actor).Underlying.NumberOfMessages >= 3, "the write waits behind the crash");
+
+        busy.SetResult();
+        await positionsRead.WaitAsync();
+        await club.Map(maps => maps.Posts).PutAsync("b", new("second"));
+
+        foreach (string key in (string[])["a", "b"]) Assert.Equal(key, (await received.NextAsync<FinalWrite<Club>>()).ChangesOf(maps => maps.Posts)[0].Key);
+
+        string? ReadPosition()
+        {
+            string? position = received is not null && received.TryPeek(out object? handled) ? ((FinalWrite<Club>)handled).Position : null;
+            positionsRead.Release();
+            return position;
         }
     }
 
@@ -180,6 +210,10 @@ public sealed class ActorSubscriptionTests : TwoNodes
             stream.Closed.SetResult();
         }
     }
+
+    private sealed record Post(string Text);
+
+    private sealed record Club(MapMember<Post> Posts);
 
     private sealed record ScriptedStream(string? Version)
     {
