@@ -66,7 +66,7 @@ internal sealed class PutPlanner(GroupView view, GroupMapMessages.PutAll put)
         {
             if (FindLaterChange(item) is { } change) return new(new(RejectCode.Declined, $"{change} during the import"));
             var one = new MapMessages.Put([item]);
-            var operations = GroupItemWrites.OperationsOf(one, draft.ItemsOf(put.Map), out var why);
+            var operations = GroupItemWrites.OperationsOf(one, draft.ItemsFor(put.Map, item.Key), out var why);
             if (operations is null && why != MapMessages.NothingToDo) return new(why);
             foreach (var operation in operations ?? []) draft.Add(put.Map, operation, GroupItemWrites.CountersOf(one));
             isEmpty &= operations is null;

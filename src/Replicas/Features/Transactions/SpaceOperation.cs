@@ -58,7 +58,8 @@ public sealed class SpaceOperation
 
         /// <summary>Builds the operation for a map of a group.</summary>
         /// <exception cref="ArgumentException">Such a map has no operation of this kind.</exception>
-        public virtual Literal.Map MakeForGroup(ItemMap items) => throw new ArgumentException("rules declare only maps, and this is no operation on an item");
+        public virtual Literal.Map MakeForGroup(Func<string, Literal.Map?> findItem) =>
+            throw new ArgumentException("rules declare only maps, and this is no operation on an item");
     }
 
     private sealed record FixedPayload(Literal.Map Payload) : Edit
@@ -70,7 +71,7 @@ public sealed class SpaceOperation
 
         public override IEnumerable<Literal.Map> Make(MemberState state) => [Payload];
 
-        public override Literal.Map MakeForGroup(ItemMap items) => TransactionPayloads.FromRecordOperation(Payload);
+        public override Literal.Map MakeForGroup(Func<string, Literal.Map?> findItem) => TransactionPayloads.FromRecordOperation(Payload);
     }
 
     private sealed record InWords(string Word, Literal[] Arguments) : Edit

@@ -14,6 +14,8 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
 {
     private readonly List<(string Map, Literal.Map Payload)> _operations = [];
     private readonly Dictionary<string, ItemMap> _written = new(StringComparer.Ordinal);
+    private readonly Queue<(string Map, Literal.Map Payload)> _unapplied = [];   // Most drafts never read their own operations.
+    private readonly HashSet<(string Map, string Key)> _touched = [];
     private readonly HashSet<(string Map, string Key)> _unsealed = [];   // The items that build on an own write which is not final.
     private readonly List<Literal> _counterConditions = [], _itemConditions = [], _seenConditions = [];
 
@@ -27,7 +29,19 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
     public bool LacksConditions { get; private set; }
 
     /// <summary>Returns the items of a map after the operations so far.</summary>
-    public ItemMap ItemsOf(string map) => _written.GetValueOrDefault(map) ?? ItemsBefore(map);
+    public ItemMap ItemsOf(string map)
+    {
+        while (_unapplied.TryDequeue(out var operation))
+        {
+            if (Applied(operation.Map).Apply(operation.Payload, out _) is { } items) _written[operation.Map] = items;
+        }
+        return Applied(map);
+
+        ItemMap Applied(string name) => _written.GetValueOrDefault(name) ?? ItemsBefore(name);
+    }
+
+    /// <summary>Returns the items of a map, in which one key has its item after the operations so far. The others may be older.</summary>
+    public ItemMap ItemsFor(string map, string key) => _touched.Contains((map, key)) ? ItemsOf(map) : ItemsBefore(map);
 
     /// <summary>Adds an operation. A malformed one is added as it is, so that the transaction is refused.</summary>
     /// <param name="map">The map's name.</param>
@@ -43,7 +57,7 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
         }
         operation = WithStoredTimes(map, operation);
         string key = GroupPayloads.KeyOf(operation);
-        if (ItemsOf(map)[key] is { } item)
+        if (ItemsFor(map, key)[key] is { } item)
         {
             if (operation.Text("action") == "put") operation = AsUpdate(operation, item);
             RequireSameItem(map, key, operation);
@@ -81,7 +95,8 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
     private void Append(string map, Literal.Map operation)
     {
         _operations.Add((map, operation));
-        if (ItemsOf(map).Apply(operation, out _) is { } items) _written[map] = items;
+        _unapplied.Enqueue((map, operation));
+        _touched.Add((map, GroupPayloads.KeyOf(operation)));
     }
 
     private Literal.Map WithStoredTimes(string map, Literal.Map operation)
@@ -98,7 +113,7 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
     private List<Literal.Map> WithTextEdits(string map, string key, Literal.Map operation)
     {
         var rules = RulesOf(map);
-        if (rules is not { HasTexts: true } || operation.Text("action") != "update" || ItemsOf(map)[key] is not { } item) return [operation];
+        if (rules is not { HasTexts: true } || operation.Text("action") != "update" || ItemsFor(map, key)[key] is not { } item) return [operation];
         var fields = rules.FieldNames.Where(field => rules.IsText(field) && ReferenceEquals(item[field], ItemsBefore(map)[key]?[field]));
         return GroupSpace.Of(now.Space)!.TextIds is { } ids ? SavedTexts.Split(operation, ItemsOf(map), fields, ids) : [operation];
     }
@@ -144,10 +159,10 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
     {
         if (operation.Text("action") is not ("put" or "update") || operation.Has("was") || RulesOf(map) is not { } rules) return operation;
         string key = GroupPayloads.KeyOf(operation);
-        string[] names = [.. ValueOf(operation).Entries.ToArray().Select(each => each.Key).Except(rules.Overwritten)];
-        if (names.Length == 0 && ValueOf(operation).Count > 0) return operation;
+        var (written, overwritten) = (ValueOf(operation), rules.Overwritten);
+        if (written.Count > 0 && overwritten.Length > 0 && !Names().Any()) return operation;
         bool hasWas = GroupSpace.Of(now.Space)!.OwnAuthor?.Format > 1;
-        switch (operation.Text("action"), ItemsOf(map)[key])
+        switch (operation.Text("action"), ItemsFor(map, key)[key])
         {
             case ("put", null) when hasWas: return operation.With("was", Literal.Map.Empty);
             case ("put", null) when rules.Edit is not null && ItemsBefore(map)[key] is null:
@@ -160,7 +175,9 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
         }
         return operation;
 
-        IEnumerable<KeyValuePair<string, Literal>> ValuesOf(Literal.Map item) => names.Select(name => KeyValuePair.Create(name, item[name] ?? ItemMap.Null));
+        IEnumerable<string> Names() => written.Entries.ToArray().Select(each => each.Key).Except(overwritten);
+
+        IEnumerable<KeyValuePair<string, Literal>> ValuesOf(Literal.Map item) => Names().Select(name => KeyValuePair.Create(name, item[name] ?? ItemMap.Null));
     }
 
     // Without this condition, setting a counter would erase concurrent additions.

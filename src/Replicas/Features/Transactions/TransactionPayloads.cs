@@ -26,7 +26,7 @@ internal static class TransactionPayloads
         {
             string name = NameOf(each.Member.ToString());
             // An operation is built on the earlier ones, because a put of an existing item keeps the properties that the app does not know.
-            draft.Add(name, each.Change.MakeForGroup(draft.ItemsOf(name)), each.Change.Counters());
+            draft.Add(name, each.Change.MakeForGroup(key => draft.ItemsFor(name, key)[key]), each.Change.Counters());
         }
         return draft;
 

@@ -44,7 +44,7 @@ internal static class ClusterPuts
     private static string? KeyToRead(SpaceOperation operation) => operation.Change switch
     {
         SpaceCollections.PutItem put => put.Item.Key,
-        var edit when edit.IsIncrement() && edit.Counters().Count > 0 => GroupPayloads.KeyOf(edit.MakeForGroup(ItemMap.Empty)),
+        var edit when edit.IsIncrement() && edit.Counters().Count > 0 => GroupPayloads.KeyOf(edit.MakeForGroup(_ => null)),
         _ => null,
     };
 }

@@ -239,11 +239,11 @@ public static class SpaceCollections
             }
         }
 
-        public override Literal.Map MakeForGroup(ItemMap items)
+        public override Literal.Map MakeForGroup(Func<string, Literal.Map?> findItem)
         {
             ItemFields.RequireNoAttachment(Item);
             if (!Literal.Boolean.True.Equals(Item.Itself)) throw new ArgumentException("an item of a map with rules is an object with properties");
-            var stored = items[Item.Key];
+            var stored = findItem(Item.Key);
             var item = FitTo is not null && stored is not null ? FitTo(new(Item.Key, true, stored)) : Item;
             if (IsWhole || stored is null) return GroupPayloads.Put(Item.Key, TransactionDraft.Differences(Literal.Map.Empty, item.Properties));
             // An update has only the differences, so that it neither reverts a concurrent edit nor drops a property that the class lacks.
@@ -264,7 +264,7 @@ public static class SpaceCollections
             return [RecordPayloads.Set([.. written.Entries.ToArray().Select(property => (StoredItem.Field(Key, property.Key), property.Value))])];
         }
 
-        public override Literal.Map MakeForGroup(ItemMap items) => GroupPayloads.Update(Key, Literal.Map.Of((Name, Value)));
+        public override Literal.Map MakeForGroup(Func<string, Literal.Map?> findItem) => GroupPayloads.Update(Key, Literal.Map.Of((Name, Value)));
     }
 
     private static IEnumerable<StoredItem> ItemsAmong<T>(IReadOnlyList<RecordField> fields, MapMember<T> map) where T : notnull =>
