@@ -34,6 +34,7 @@ public sealed class GroupImportTests : Scratch
     [Theory(Timeout = Hang.Test)]
     [InlineData("!('a' in old.Costs)", 3)]
     [InlineData("key == 'b' || 'b' in new.Costs", 2)]
+    [InlineData("key == 'b' || 'b' in (new).Costs", 2)]
     public async Task A_row_does_not_pass_because_it_shares_a_transaction(string rule, int refusedLine)
     {
         var costs = await OpenAsync(rule);

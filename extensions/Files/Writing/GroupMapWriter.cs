@@ -8,6 +8,7 @@ internal sealed class GroupMapWriter(GroupMapHandle map, ItemType type, ImportOp
 {
     private readonly HashSet<string> _noted = new(StringComparer.Ordinal);
     private EarlierItems? _earlier;
+    private bool _judgesEach;
 
     /// <inheritdoc/>
     protected override bool TakesNewProperties => false;
@@ -70,14 +71,37 @@ internal sealed class GroupMapWriter(GroupMapHandle map, ItemType type, ImportOp
     protected override async Task WriteItemsAsync(List<StoredItem> items, Dictionary<string, int> lines, CancellationToken cancel)
     {
         if (items.Count == 0) return;
-        string[] reasons = await map.Group.AskAsync<string[]>(new GroupMapMessages.JudgeEach(PutOf([.. items])), null, cancel).ConfigureAwait(false);
-        foreach (var (item, reason) in items.Zip(reasons).Where(each => each.Second.Length > 0)) RejectRow(lines[item.Key], reason);
-        StoredItem[] accepted = [.. items.Where((_, i) => reasons[i].Length == 0)];
+        StoredItem[] all = [.. items];
+        _judgesEach = _judgesEach || Options.DryRun || !await TryPutAllAsync(all).ConfigureAwait(false);
+        var accepted = _judgesEach ? await JudgeEachAsync(all, lines, cancel).ConfigureAwait(false) : all;
         if (accepted.Length == 0) return;
         int changed = accepted.Count(item => Items.ContainsKey(item.Key));
-        await WriteAsync(() => map.Group.ApplyAsync(PutOf(accepted)), lines[accepted[^1].Key], accepted.Length - changed, changed).ConfigureAwait(false);
+        await WriteAsync(PutAsync, lines[accepted[^1].Key], accepted.Length - changed, changed).ConfigureAwait(false);
         // The rules for the next rows must see these.
         await Writes.WaitForAllAsync().ConfigureAwait(false);
+
+        Task PutAsync() => _judgesEach ? map.Group.ApplyAsync(PutOf(accepted)) : Task.CompletedTask;
+    }
+
+    // Most files have no refused row, and most rules see one row at a time. Judging each row first would then only repeat the work.
+    private async Task<bool> TryPutAllAsync(StoredItem[] items)
+    {
+        try
+        {
+            await map.Group.ApplyAsync(PutOf(items) with { MustPassAlone = true }).ConfigureAwait(false);
+            return true;
+        }
+        catch (HhsException refused) when (refused.Why.Code != RejectCode.TimedOut)
+        {
+            return false;
+        }
+    }
+
+    private async Task<StoredItem[]> JudgeEachAsync(StoredItem[] items, Dictionary<string, int> lines, CancellationToken cancel)
+    {
+        string[] reasons = await map.Group.AskAsync<string[]>(new GroupMapMessages.JudgeEach(PutOf(items)), null, cancel).ConfigureAwait(false);
+        foreach (var (item, reason) in items.Zip(reasons).Where(each => each.Second.Length > 0)) RejectRow(lines[item.Key], reason);
+        return [.. items.Where((_, i) => reasons[i].Length == 0)];
     }
 
     private GroupMapMessages.PutAll PutOf(StoredItem[] changes) => new(map.Name, changes, []) { Seen = Array.ConvertAll(changes, ReplacedBy) };

@@ -25,6 +25,7 @@ internal sealed class PutPlanner(GroupView view, GroupMapMessages.PutAll put)
     /// <summary>Returns the refusal of the first item that cannot be written, or null.</summary>
     public ObjectProtocol.Refused? Plan()
     {
+        if (put.MustPassAlone && _planned.Rules.MayRead(put.Map)) return new(Dependent);
         for (int next = 0, countMax = ItemsMax, accepted = 0; next < put.Items.Length;)
         {
             int count = CountThatFits(next, countMax);
@@ -113,6 +114,8 @@ internal sealed class PutPlanner(GroupView view, GroupMapMessages.PutAll put)
     private const int ItemsMax = Limits.TransactionOperationsMax / 2;   // An item with counters can take two operations.
     private const int OperationBytes = 128;   // The JSON around an item, with the name of its map.
     private const int AcceptedBeforeDoubling = 8;   // Each doubling may waste one judgement.
+
+    private static readonly Reject Dependent = new(RejectCode.Declined, "the rules read this map, so each item must be judged alone");
 
     private static readonly Reject TooManyConditions = new(RejectCode.OverLimit, "the conditions of these items do not fit into one transaction");
 }

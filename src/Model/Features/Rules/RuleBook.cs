@@ -43,6 +43,12 @@ internal sealed class RuleBook(string text, IReadOnlyDictionary<string, MapRules
     /// <summary>For each map, the properties that <c>where</c> names.</summary>
     public required ILookup<string, string> SearchedFields { get; init; }
 
+    /// <summary>The maps that a rule reads through <c>old</c>, <c>new</c> or <c>net</c>. Null stands for a map that the text does not name.</summary>
+    public required IReadOnlySet<string?> ReadMaps { get; init; }
+
+    /// <summary>Returns true if the verdict on an item of a map may depend on the map's other items.</summary>
+    public bool MayRead(string map) => ReadMaps.Contains(map) || ReadMaps.Contains(null);
+
     /// <summary>Reads a text. Returns null if it is malformed, and never throws.</summary>
     public static RuleBook? TryRead(string text, out Reject why) => RuleBookReader.Read(text, out why);
 

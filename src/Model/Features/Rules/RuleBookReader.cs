@@ -54,7 +54,7 @@ internal sealed class RuleBookReader
             maps.Add(name, ReadMap(name, map));
         }
         var amend = ReadRules(parts, "amend", "amend");
-        return new(text, maps, amend) { Format = _context.Format, SearchedFields = ReadSearchedFields() };
+        return new(text, maps, amend) { Format = _context.Format, SearchedFields = ReadSearchedFields(), ReadMaps = _context.ReadMaps };
     }
 
     private void ReadLet(JsonElement element)

@@ -13,6 +13,9 @@ internal sealed class RuleContext(SortedList<string, string> texts)
     /// <summary>The properties that <c>where</c> names.</summary>
     public HashSet<(string Map, string Field)> Searched { get; } = [];
 
+    /// <inheritdoc cref="RuleBook.ReadMaps"/>
+    public HashSet<string?> ReadMaps { get; } = [];
+
     /// <summary>The names of <c>let</c>.</summary>
     public IEnumerable<string> Names => texts.Keys;
 

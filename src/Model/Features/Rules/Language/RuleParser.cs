@@ -81,6 +81,7 @@ internal sealed class RuleParser
 
     private Chain Selections(Chain chain)
     {
+        bool isState = chain.IsState;
         while (_tokens.Next.Text is "." or "[")
         {
             var sign = _tokens.Take();
@@ -92,6 +93,7 @@ internal sealed class RuleParser
             var word = Word("a property");
             chain.Then(Skip("(") ? Method(chain, word) : new(RuleOperator.Index, ".", word.Column, Constant(RuleValue.Of(word.Text)).Finish()));
         }
+        if (isState) _context.ReadMaps.Add(chain.FirstKey);
         return chain;
     }
 
@@ -313,6 +315,12 @@ internal sealed class RuleParser
 
         /// <summary>The map that the expression so far names as <c>old.Map</c> or <c>new.Map</c>, or null.</summary>
         public string? MapName => MapNamedBy(first, _operations);
+
+        /// <summary>True if the expression so far is only <c>old</c>, <c>new</c> or <c>net</c>.</summary>
+        public bool IsState => (first, _operations) is (RuleOperand.Name { Which: RuleName.Old or RuleName.New or RuleName.Net }, []);
+
+        /// <summary>The string literal that the first operation selects, or null.</summary>
+        public string? FirstKey => _operations is [{ Operator: RuleOperator.Index, Right: var key }, ..] ? key!.AsText : null;
 
         public Chain Then(RuleOperation operation)
         {

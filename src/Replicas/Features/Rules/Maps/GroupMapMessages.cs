@@ -66,6 +66,9 @@ internal static class GroupMapMessages
         /// <summary>Items as an import has read them. An item is refused if it would overwrite a later change of its counterpart here.</summary>
         public StoredItem[] Seen { get; init; } = [];
 
+        /// <summary>True to refuse the call if the rules could let an item pass only because it shares a transaction.</summary>
+        public bool MustPassAlone { get; init; }
+
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
             CommandHelpers.Refuse($"object {target.Id} is {TypeTitles.Of(target)}, not a group", out why);
