@@ -94,6 +94,33 @@ public class GossipWithOriginalsTests
         Assert.Equal(0, host.ChargeOf(peer));
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_database_is_pushed_and_served_to_a_native_peer_only_if_the_operator_has_allowed_it(bool isAllowed)
+    {
+        var host = new Host(PeerCopy.Linear(3)) { Replica = { NeedsAllowList = true } };
+        var peer = new PeerId("native");
+        var sent = new List<byte[]>();
+        host.Wire = (_, message) => sent.Add(message.ToArray());
+        host.Do(new SyncInput.PeerJoined(peer, PeerKind.Native, host.Now) { TakesEntries = true, IsAllowed = isAllowed });
+        host.Hear(peer, host.Replica.Frontier());
+        Assert.Equal(isAllowed, SendsData(() => host.Write("pushed")));
+        Assert.Equal(isAllowed, SendsData(() => host.Hear(peer, new SyncMessage.InitRequest(host.Replica.Id))));
+        Assert.Equal(isAllowed, SendsData(() => host.Hear(peer, new SyncMessage.PayloadRequest("p", host.Replica.Id, host.Replica.Frontier))));
+        Assert.Equal(isAllowed, SendsData(() => host.Hear(peer, new SyncMessage.HeaderRequest("h", host.Replica.Id, host.Replica.Frontier, [], 10, false))));
+
+        bool SendsData(Action cause)
+        {
+            sent.Clear();
+            cause();
+            host.Pass(TimeSpan.FromSeconds(1));
+            return sent.Exists(bytes => !IsBareAnnouncement(bytes));
+        }
+
+        static bool IsBareAnnouncement(byte[] bytes) =>
+            EntriesMessage.IsAnnouncement(bytes) && EntriesMessage.TryOpen(bytes, out var message, out _)
+            && message.TryRead(out var entries, out _, out _) && entries.Count == 0;
+    }
+
     /// <summary>It would not ask for it again before it hears a frontier.</summary>
     [Fact]
     public void A_TypeScript_peer_that_requested_a_missing_entry_is_sent_the_heads_again_when_the_entry_arrives()

@@ -21,6 +21,8 @@ internal sealed class MemoryReplica(ContentHash id) : ISyncReplica
 
     public bool IsAttachment { get; set; }
 
+    public bool NeedsAllowList { get; set; }
+
     /// <summary>A copy that holds the create entry and nothing else.</summary>
     public static MemoryReplica Fresh(Spelling spelling = Spelling.Ours)
     {

@@ -48,6 +48,7 @@ public sealed class TrackerCommandTests
     [Theory]
     [InlineData("give --listen", "tracker")]
     [InlineData("ws://HOST:PORT", "tracker", "--listen", "nonsense")]
+    [InlineData("as 'hhs serve' or 'hhs relay' prints it", "tracker", "--listen", "ws://127.0.0.1:0", "--relay", "ws://127.0.0.1:1")]
     [InlineData("--max-peers must be above zero", "tracker", "--listen", "ws://127.0.0.1:0", "--max-peers", "0")]
     public async Task Invalid_tracker_options_are_explained(string message, params string[] arguments)
     {

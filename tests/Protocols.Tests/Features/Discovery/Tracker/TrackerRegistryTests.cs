@@ -37,6 +37,17 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
+    public void The_tracker_names_its_relay_once_in_every_answer_whose_schemes_reach_it()
+    {
+        var relay = new TrackerPeer(Key(1), ["wss://relay:1"]);
+        var registry = new TrackerRegistry(new(), new TestRandom(1)) { Relays = [relay] };
+        foreach (int peer in (int[])[1, 2]) Announce(registry, Key(peer), "a", Now, ("known", 60));
+        Assert.Equal([relay], Query(registry, "new", Now));
+        Assert.Equal([Key(1), Key(2)], Query(registry, "known", Now).Select(peer => peer.KeyId));
+        Assert.Empty(Query(registry, "new", Now, "ws"));
+    }
+
+    [Fact]
     public void The_tracker_clamps_the_TTL_of_an_announcement_and_expires_the_announcement_after_it()
     {
         var registry = new TrackerRegistry(new(), new TestRandom(1));
