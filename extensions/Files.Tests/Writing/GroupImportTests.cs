@@ -175,6 +175,17 @@ public sealed class GroupImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_misspelled_property_in_an_export_is_not_reported_as_another_members_change()
+    {
+        var costs = await OpenAsync();
+        await costs.PutAsync("a", new("Rent", 1));
+        await costs.ExportAsync(At("costs.json"));
+        Edit("costs.json", ("\"key\"", "\"payed\":true,\"key\""));
+
+        Assert.Contains("does not fit Costs", Assert.Single((await costs.ImportAsync(At("costs.json"))).Problems).Why, StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_change_that_arrives_during_an_import_stays_and_its_line_is_refused()
     {
         var costs = await OpenAsync();

@@ -61,8 +61,9 @@ internal sealed class GroupMapWriter(GroupMapHandle map, ItemType type, ImportOp
             var (property, present) = (cell.Key, item.Properties[cell.Key]);
             if (exported.Had(property, present)) continue;
             bool isEdited = !new SavedCell(cell.Value, TextOf(row, property)).Originals().Any(value => exported.Had(property, value));
-            if (isEdited) Outdated.AddConflict(row.Line, cell, present);
-            else Outdated.AddCell(row.Line, change.Key, cell, present, needsDecision: false);
+            if (!isEdited) Outdated.AddCell(row.Line, change.Key, cell, present, needsDecision: false);
+            // The rules give the better reason for a property that they do not declare.
+            else if (present is not null || map.Fields.ContainsKey(property)) Outdated.AddConflict(row.Line, cell, present);
         }
         return true;
     }
