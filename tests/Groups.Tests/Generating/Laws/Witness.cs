@@ -121,7 +121,12 @@ internal sealed class Witness
         // A newcomer has seen only the line that admits her.
         bool remembers = HasJoined(left) || HasJoined(line);
         if (!remembers) Outsiders = Outsiders.None;
+        var formerOwners = Outsiders.Owners;
         foreach (var seal in line.Seals.Skip(1).Where(seal => !remembers || !left.Has(seal))) Outsiders = Outsiders.See(seal, remembers ? left : null, []);
+
+        // A grant lifts a take of its own line, as it does for a device that was on that line all along.
+        var reinstated = Outsiders.Owners.Except(formerOwners).Where(person => line.RightOf(person) == Right.Own);
+        Outsiders = Outsiders with { Owners = Outsiders.Owners.Except(reinstated) };
         (Head, _switchingTo) = (line, null);
         _world.Count("changes of line");
     }
