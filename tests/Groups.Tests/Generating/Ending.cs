@@ -97,7 +97,7 @@ internal sealed class Ending(World world, HostileMoves hostile)
     {
         world.Trace.Add($"  {why}");
         string? cause = WhyNeedsPhrase();
-        Law.Require(cause is not null, "progress", $"without any takeover, {why}");
+        Law.Require(cause is not null, "progress", $"without a cause that needs the phrase, {why}");
         if (attempt % 2 == 0) return;
         world.Count($"endings that need the phrase because {cause}");
         world.MoveToNewRelay(Keeper);
@@ -108,7 +108,9 @@ internal sealed class Ending(World world, HostileMoves hostile)
         if (NeedsLiarsBase && !CanAnyManagerWriteBase) return "a liar's base does not load, and no honest manager can write another";
         if (HasLostBlocks) return "a seal has returned without its blocks";
         if (_hasUncountedOwner) return "an owner of the sealer's line does not count";
-        return world.Archive.Lines.Any(line => line.Seal is Takeover) ? "somebody has taken over" : null;
+
+        // Of two takeovers at once, the winner's author may have lost her right on the loser's line.
+        return world.Devices.Exists(device => !Head.Has(world[device].Head.Reign)) ? "a device has followed another takeover" : null;
     }
 
     private void AskForRemovals()
