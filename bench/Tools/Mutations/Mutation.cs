@@ -29,12 +29,14 @@ internal sealed record Mutation(string Name, string Checker, string? Step, strin
         table.Split('\n').Where(line => line.Length > 0 && line[0] != '#').Select(line => line.Split(": ", 3)).Select(parts => (parts[0], parts[1], parts[2]));
 
     /// <summary>The file's text with the fault in it, where <c>Fault.IsOn</c> says so.</summary>
-    /// <exception cref="InvalidDataException">The old text is not there, or more than once.</exception>
+    /// <exception cref="InvalidDataException">The old text is not there exactly once, or is only a part of an expression.</exception>
     public string Apply(string text)
     {
         int at = text.IndexOf(Old, StringComparison.Ordinal);
         if (at < 0 || text.IndexOf(Old, at + 1, StringComparison.Ordinal) >= 0)
             throw new InvalidDataException($"{Name}: {File} has {(at < 0 ? "no" : "more than one")} '{Old}'");
+        bool isFragment = text[at - 1] == '.' || Old[0] is '.' or '?' or '=' || Old[^1] is '|' or '&';
+        if (isFragment) throw new InvalidDataException($"{Name}: '{Old}' is no whole expression, so the fault would not compile");
         string isOn = $"global::Hhs.Model.Fault.IsOn(\"{Name}\")";
         string either = Old[^1] == ';' ? $"{{ if ({isOn}) {{ {New} }} else {{ {Old} }} }}" : $"({isOn} ? ({New}) : ({Old}))";
         return $"{text[..at]}{either}{text[(at + Old.Length)..]}";

@@ -68,10 +68,10 @@ internal sealed class LineChooser(GroupLogs logs, OwnKeys own, Doubts doubts, Co
             Decline(side.Roster, path);
             return;
         }
-        var (hasReadNothing, left, own) = (joining.AwaitsPin, Roster, Roster.Line.Skip(path[0].JudgedSeal.Number).ToArray());
+        var (hasReadNothing, left, leftSeals) = (joining.AwaitsPin, Roster, Roster.Line.Skip(path[0].JudgedSeal.Number).ToArray());
         Follow(path[..(winner + 1)]);
         ExtendAlong(side, source);
-        if (isPinned && hasReadNothing) doubts.OnPinReached(left, own);
+        if (isPinned && hasReadNothing) doubts.OnPinReached(left, leftSeals);
     }
 
     /// <summary>Returns the reason why this node must not change to the sealer's line, or null.</summary>
