@@ -1,48 +1,44 @@
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Model.Settling;
+using Hhs.Replicas;
 
 namespace Hhs.Groups.Tests.Items;
 
 /// <summary>The field <c>was</c>: its form, its verdicts, format 1, and the values that it quotes.</summary>
 public sealed class ConflictTests
 {
-    [Theory]
-    [InlineData("""{"action":"update","key":"pen","value":{"n":3},"was":{"n":1}}""", true)]
-    [InlineData("""{"action":"update","key":"pen","value":{"n":3},"was":{"n":2}}""", false)]
-    [InlineData("""{"action":"update","key":"pen","value":{"n":1},"was":{"n":2}}""", true)]
-    [InlineData("""{"action":"update","key":"pen","value":{"n":3,"sold":1},"was":{"sold":{"null":true}}}""", true)]
-    [InlineData("""{"action":"update","key":"pen","value":{"sold":1},"was":{"sold":0}}""", false)]
-    [InlineData("""{"action":"put","key":"pen","value":{"n":3},"was":{}}""", false)]
-    [InlineData("""{"action":"put","key":"pen","value":{"n":1,"sold":{"null":true}},"was":{}}""", true)]
-    [InlineData("""{"action":"put","key":"ink","value":{"n":3},"was":{}}""", true)]
-    public void An_operation_is_refused_if_a_value_is_neither_the_expected_nor_the_new_one(string operation, bool isLive)
-    {
-        var transaction = Shop.Transact(Shop.Stock, Parse(operation));
-        Assert.Null(GroupItems.CheckForm(transaction));
-        Assert.Equal(2, GroupTransactions.FormatOf(transaction));
-
-        var (verdict, _) = Shop.Empty.After(Shop.Put("pen", 1)).Judge(transaction, Shop.Bob);
-
-        Assert.Equal((isLive, !isLive), (verdict.IsLive, ItemConflicts.IsConflict(verdict.Reason)));
-    }
-
     [Fact]
-    public void The_rules_come_first_and_each_operation_sees_the_one_before()
+    public void The_vectors_of_was_and_order_give_their_verdicts_and_lists()
     {
-        var items = Shop.Empty.After(Shop.Put("pen", 1), Shop.Transact(Shop.Stock, Set(2, was: 1), Set(3, was: 2)));
-        Assert.False(ItemConflicts.IsConflict(items.Judge(Shop.Transact(Shop.Stock, Set(-1, was: 1)), Shop.Bob).Verdict.Reason));
+        var vectors = Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Vectors", "group-operations.json")));
+        var rules = RuleBook.TryRead($"{vectors["rules"]}", out _)!;
+        var start = ((Literal.Map)vectors["start"]!).Entries.ToArray().Aggregate(ItemMap.Empty, (all, item) => all.With(item.Key, (Literal.Map)item.Value));
 
-        static Literal.Map Set(int n, int was) => GroupPayloads.Update("pen", Literal.Map.Of(("n", n))).With("was", Literal.Map.Of(("n", was)));
+        Assert.All(MapsIn(vectors["cases"]), vector => Assert.Equal(vector.Without("operations"), OutcomeOf(MapsIn(vector["operations"]))));
+
+        Literal.Map OutcomeOf(Literal.Map[] operations)
+        {
+            var transaction = Shop.Transact("Agenda", operations);
+            if (GroupItems.CheckForm(transaction) is not null) return Literal.Map.Of(("result", "malformed"));
+            var (verdict, after) = GroupItems.Of(rules, [("Agenda", start)]).Judge(transaction, Shop.Bob with { Now = 0 });
+            var list = ItemOrders.Sort(after["Agenda"]!, rules.Maps["Agenda"]).Select(item => new Literal.Array(item.Key, item.Value));
+            var outcome = Literal.Map.Of(("result", NameOf(verdict.Reason)), ("format", GroupTransactions.FormatOf(transaction)));
+            return verdict.IsLive ? outcome.With("items", new Literal.Array([.. list])) : outcome;
+        }
+
+        static Literal.Map[] MapsIn(Literal? list) => [.. ((Literal.Array)list!).Items.ToArray().Cast<Literal.Map>()];
+
+        static string NameOf(SettledReason? reason) => reason switch
+        {
+            null => "live",
+            SettledReason.RuleFails { Reason: ItemConflicts.Reason } => "conflict",
+            SettledReason.RuleFails { Reason: RuleJudge.Misfit } => "misfit",
+            SettledReason.RuleFails => "rule",
+            _ => "inapplicable",
+        };
     }
-
-    [Theory]
-    [InlineData("""{"action":"update","key":"pen","value":{"n":3},"was":{"sold":1}}""")]
-    [InlineData("""{"action":"update","key":"pen","value":{"n":3},"was":1}""")]
-    [InlineData("""{"action":"put","key":"pen","value":{"n":3},"was":{"n":1}}""")]
-    [InlineData("""{"action":"increment","key":"pen","value":{"n":3},"was":{}}""")]
-    [InlineData("""{"action":"delete","key":"pen","was":{}}""")]
-    public void Any_other_use_is_malformed(string operation) => Assert.NotNull(GroupItems.CheckForm(Shop.Transact(Shop.Stock, Parse(operation))));
 
     [Fact]
     public void Format_1_skips_a_write_with_new_syntax()
