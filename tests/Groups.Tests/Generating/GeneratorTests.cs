@@ -9,7 +9,8 @@ public sealed class GeneratorTests
     [Fact]
     public void Histories_with_hostile_members_and_sealers_break_no_law()
     {
-        int[] asked = [.. (Environment.GetEnvironmentVariable("HHS_HISTORIES") ?? "40,0").Split(',').Select(text => int.Parse(text, CultureInfo.InvariantCulture))];
+        string seeds = Environment.GetEnvironmentVariable("HHS_HISTORIES") ?? $"{SeedsInCi},0";
+        int[] asked = [.. seeds.Split(',').Select(text => int.Parse(text, CultureInfo.InvariantCulture))];
         var (counts, failures) = (new SortedDictionary<string, int>(StringComparer.Ordinal), new List<string>());
         foreach (int seed in Enumerable.Range(asked[1], asked[0]).TakeWhile(_ => failures.Count < 1 + (asked[0] / 50)))
         {
@@ -20,6 +21,7 @@ public sealed class GeneratorTests
 
         foreach (var (situation, count) in counts) TestContext.Current.TestOutputHelper!.WriteLine($"{count,8} {situation}");
         Assert.True(failures.Count == 0, string.Join('\n', failures));
+        if (asked[0] >= SeedsInCi) Assert.DoesNotContain(UsesOfFormat2, use => !counts.ContainsKey($"format 2: {use}"));
     }
 
     [Fact]
@@ -55,4 +57,15 @@ public sealed class GeneratorTests
             + $"{parts.Logs.Requests.List.Count} requests, {parts.Logs.Entries.List.Count} entries, {parts.Outbox.Count} writes, "
             + $"{(parts.Apartness.IsApart ? "apart, " : "")}{parts.Doubts.Doubted.Count()} doubts, ignores {parts.Sync.Peers.Count(peer => peer.IsIgnored)}";
     }
+
+    private const int SeedsInCi = 40;
+
+    // Without these, the laws would say nothing about a feature.
+    private static readonly string[] UsesOfFormat2 =
+    [
+        "quiet", "live put with was", "live update with was", "live text", "live increment", "live erase",
+        "refused for a conflict", "refused for an inapplicable text", "refused for the right to erase", "refused for the rule with where",
+        "refused for the rule with now", "refused for the type of amount", "refused for the type of place",
+        "malformed was", "malformed order", "malformed text", "malformed erase", "malformed decimal", "malformed where",
+    ];
 }

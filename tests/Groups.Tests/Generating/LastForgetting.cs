@@ -1,3 +1,4 @@
+using System.Text;
 using Hhs.Model;
 
 namespace Hhs.Groups.Tests;
@@ -40,7 +41,11 @@ internal sealed class LastForgetting(World world, Action sync)
 
     private Line Head => world[Keeper].Head;
 
-    private IEnumerable<string> LiveNotes => world.Truth.At(Keeper.Replica.Parts.Reader.Final!.Place).Seats.Values.Select(seat => seat.Note);
+    private TrueState Present => world.Truth.At(Keeper.Replica.Parts.Reader.Final!.Place);
+
+    private IEnumerable<string> LiveNotes => Present.Seats.Values.Select(seat => seat.Note);
+
+    private List<string> NotesOfBills => Remains.NotesIn(Encoding.UTF8.GetBytes(Present.Bills.Json));
 
     private static void DismissUndone(TestNode device)
     {
@@ -72,7 +77,7 @@ internal sealed class LastForgetting(World world, Action sync)
 
         // A review keeps the device's own writes until its user dismisses them.
         var own = parts.Logs.Diary.All(Note.ReviewItem).SelectMany(item => Remains.NotesIn(OpenedWrite.Read(parts.Logs.Group, new(item.Value)).Plain.Json.Span));
-        string[] erased = [.. remains.Notes().Except(LiveNotes).Except(own)];
+        string[] erased = [.. remains.Notes().Except(LiveNotes).Except(NotesOfBills).Except(own)];
         Law.Require(erased.Length == 0 || world[node].IsMisled, "forgetting", $"{node.Name} still has {string.Join(' ', erased)}");
 
         var kept = Head.Chapters.Where(chapter => chapter.Number >= Head.Bases.Last().Chapter.Number).ToList();

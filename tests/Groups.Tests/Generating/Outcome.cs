@@ -23,6 +23,7 @@ internal sealed class Outcome(World world, Action sync)
         var truth = world.Truth.At(world.Keeper.Replica.Parts.Reader.Final!.Place);
         foreach (var (device, id) in last) Law.Require(truth.Judged.Contains((id, true)), "progress", $"the last write of {device.Name} does not count");
         foreach (var device in writers) CheckWrites(device, truth);
+        foreach (var device in members.Where(device => !world[device].IsMisled)) CheckVerdicts(device, truth);
         CheckNewcomer(members);
 
         // The newcomer meets the first relay, which may have the only copy of an honest removal from a lost line.
@@ -83,6 +84,10 @@ internal sealed class Outcome(World world, Action sync)
         Law.Require(world[device].HasGaps || judged.SequenceEqual(own.Where(judged.Contains)), "once", $"writes of {device.Name} count twice, or out of order");
         world.Count("writes checked", own.Count);
     }
+
+    // The items do not show whether a write without effect was refused.
+    private static void CheckVerdicts(TestNode device, TrueState truth) => Law.Require(
+        device.Replica.History().All(each => truth.Judged.Contains((each.Write.Id, each.Verdict.IsLive))), "agreement", $"{device.Name} has other verdicts");
 
     private void CheckUndone(TestNode device, ContentHash id, SettledReason? reason)
     {

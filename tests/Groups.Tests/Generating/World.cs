@@ -19,7 +19,7 @@ internal sealed class World
     public World(int seed)
     {
         (Dice, Kind) = (new(seed), (SealerKind)(seed % 4));
-        Network = new(Kind == SealerKind.Device ? "ann1" : "relay", seed);
+        Network = new(Kind == SealerKind.Device ? "ann1" : "relay", seed, rules: TrueBills.Rules);
         (Archive, Keeper) = (new(Network), Network.Ann);
         (Truth, Eavesdropper, Coalition) = (new(Archive), new(Archive), new(this));
         Array.ForEach([Network.Relay, Keeper], node => Watch(node));
@@ -78,6 +78,7 @@ internal sealed class World
         Count("hostile requests sealed", Archive.Lines.Count(line => Archive.Untrusted.Contains(line.Request.Id)));
         Count("bases with now", Archive.Lines.Count(line => line.Request.Body is Request.Base { IsNow: true }));
         Count("tries of removed keys", Eavesdropper.Tries);
+        foreach (var (_, use) in Truth.UsesOfFormat2) Count($"format 2: {use}");
     }
 
     public TestNode Watch(TestNode node)

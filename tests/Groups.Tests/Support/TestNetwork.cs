@@ -17,7 +17,8 @@ internal sealed class TestNetwork : IRandomSource
     /// <param name="sealer">The name of the node that seals: "relay", or "ann1" for the founder's device.</param>
     /// <param name="seed">Decides all random choices.</param>
     /// <param name="format">The format with which the group is founded.</param>
-    public TestNetwork(string sealer = "relay", int seed = 1, int format = GroupLimits.Format)
+    /// <param name="rules">Its first rules.</param>
+    public TestNetwork(string sealer = "relay", int seed = 1, int format = GroupLimits.Format, string rules = TestNode.Rules)
     {
         _random = new(seed);
         var (ann, device) = (new TestPerson("ann"), TestPerson.SecretOf("ann1"));
@@ -25,7 +26,7 @@ internal sealed class TestNetwork : IRandomSource
         var payload = GroupCreate.PayloadOf(device, [ann.CardOf(device), ann.PhraseCard], TestPerson.SecretOf(sealer).Signing.KeyId, GroupSecret, format);
         Create = Entry.Make(payload, Position.Empty);
         (Relay, Ann) = (AddRelay("relay"), AddDevice("ann1"));
-        Ann.Do(actions => actions.Found(TestNode.Rules));
+        Ann.Do(actions => actions.Found(rules));
     }
 
     public Entry Create { get; }

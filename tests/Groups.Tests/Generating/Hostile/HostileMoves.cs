@@ -20,7 +20,8 @@ internal sealed class HostileMoves(World world)
 
         bool seals = Coalition.Keys.Contains(line.Sealer);
         var move = Dice.Weighted<Action<Puppet, Line, ChapterPlace>>(
-            (20, Ask), (20, Publish), (seals ? 10 : 1, SealRequest), (seals ? 10 : 1, SealEntries), (Coalition.Keys.Exists(key => line.PowerOf(key) == Right.Own) ? 14 : 2, TakeOver), (4, Spread), (2, Mislead), (2, Forge), (2, SendJunk));
+            (20, Ask), (20, Publish), (20, WriteBills), (seals ? 10 : 1, SealRequest), (seals ? 10 : 1, SealEntries),
+            (Coalition.Keys.Exists(key => line.PowerOf(key) == Right.Own) ? 14 : 2, TakeOver), (4, Spread), (2, Mislead), (2, Forge), (2, SendJunk));
         var key = seals && Dice.Chance(60) ? line.Sealer : Dice.Pick(head.Devices.Where(each => Coalition.Keys.Contains(each) && Dice.Chance(80)), Dice.Pick(Coalition.Keys));
         if (key == target.Key) return;
 
@@ -49,6 +50,13 @@ internal sealed class HostileMoves(World world)
     private void Ask(Puppet puppet, Line line, ChapterPlace place) => Offer(puppet, line, place, _requests.Write(line));
 
     private void Publish(Puppet puppet, Line line, ChapterPlace place) => Offer(puppet, line, place, _entries.Write(line, place));
+
+    private void WriteBills(Puppet puppet, Line line, ChapterPlace place)
+    {
+        if (_entries.Bills(line, place) is not [_, ..] entries) Publish(puppet, line, place);
+        else if (Coalition.Keys.Contains(line.Sealer) && Dice.Chance(50)) Seal(puppet, line, place, entries);
+        else Offer(puppet, line, place, entries);
+    }
 
     private void Offer(Puppet puppet, Line line, ChapterPlace place, params GroupEntry[] entries)
     {
@@ -80,7 +88,11 @@ internal sealed class HostileMoves(World world)
         GroupEntry[] entries = [.. known, .. Enumerable.Range(0, Dice.Below(3)).Select(_ => _entries.Write(line, place))];
         if (entries.Length == 0) return;
         if (Dice.Chance(5)) entries = [ForgeTransaction(line, place)];
+        Seal(puppet, line, place, entries);
+    }
 
+    private void Seal(Puppet puppet, Line line, ChapterPlace place, GroupEntry[] entries)
+    {
         world.Trace.Add($"  {string.Join(", ", entries.Select(Describe))}");
         var block = _seals.SealEntries(line, place, entries);
         puppet.Show(line, Dice.Chance(70) ? Archive.PlaceAfter(block) : place);

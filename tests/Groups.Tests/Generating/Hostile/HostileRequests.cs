@@ -53,6 +53,7 @@ internal sealed class HostileRequests(World world)
     {
         var write = new SeatWrite(Dice.Of(HonestMoves.Seats), author, "invented");
         var items = GroupItems.Empty(Rules).Judge(write.Transaction, new(author.ToString(), "write", [])).After;
+        items = GroupItems.Of(Rules, [.. HostileBills.Invent(Dice, at.PersonOf(author)), ("Seats", items["Seats"]!)]);
         var numbers = at.Devices.Where(_ => Dice.Chance(20)).ToImmutableDictionary(device => device, _ => Dice.Of(1, FieldReader.LongMax, long.MaxValue));
         byte[] text = Dice.Chance(80) ? BaseCodec.Write(new(items, numbers)) : Dice.Bytes(40);
         var encrypted = BaseCipher.Encrypt(text, world.Archive.ChapterKey(at.Chapter, Coalition.PickSeed(at.Chapter)));
@@ -98,5 +99,5 @@ internal sealed class HostileRequests(World world)
 
     private byte[] Secret() => Dice.Chance(70) ? world.Archive.GroupSecret : Dice.Bytes(GroupCrypto.KeyBytes);
 
-    private static readonly RuleBook Rules = RuleBook.TryRead(TestNode.Rules, out _)!;
+    private static readonly RuleBook Rules = RuleBook.TryRead(TrueBills.Rules, out _)!;
 }

@@ -95,6 +95,7 @@ internal sealed class StateAudit(World world, TestNode node)
         var truth = world.Truth.At(final.Place);
         var shown = node.Final!["Seats"]!.Items.Select(item => $"{item.Key} {item.Value.Text("by")} {item.Value.Text("note")}").Order(StringComparer.Ordinal);
         Law.Require(shown.SequenceEqual(truth.Seats.Values.Select(seat => $"{seat.Seat} {seat.By} {seat.Note}")), "agreement", $"{node.Name} has other items");
+        Law.Require(truth.Bills.AreShownBy(node.Final[TrueBills.Map]!), "agreement", $"{node.Name} has other bills, ids of letters or histories");
         Law.Require(final.State.Numbers.ToHashSet().SetEquals(truth.Numbers), "agreement", $"{node.Name} has judged other writes");
     }
 
