@@ -49,6 +49,19 @@ internal static partial class Parsers
                 ? Reading.Taken(() => JsonText.Write(history.ToLiteral()), $"{history.NewestFirst.Count(entry => entry.Before(stored) is null)}")
                 : Reading.No)) { BytesPerByte = 400 },
 
+        new("group-write", ["GroupItems.CheckForm", "TextOperation.Read"], () => AgendaWrites.Select(JsonText.Write), Json(literal =>
+        {
+            if (literal is not Literal.Map transaction) return Reading.No;
+            if (GroupItems.CheckForm(transaction) is { } malformed) return Reading.Refused(malformed);
+            return Reading.Taken(null, $"{GroupTransactions.FormatOf(transaction)} {JudgeAndReload(Agenda.Value, transaction)}");
+        })) { BytesPerByte = 2_000, BytesFree = RuleStepBytes, Pace = 3_000 },
+
+        // Hidden items are parsed only when a write needs them.
+        new("group-hidden-maps", ["ItemRuns.Read", "KeptHistory.Read"], () => [BaseCodec.Write(new(Agenda.Value, []))], bytes =>
+            BaseCodec.TryRead(bytes) is { } state
+                ? Reading.Taken(null, string.Join(' ', AgendaWrites.Select(transaction => JudgeAndReload(state.Items, transaction))))
+                : Reading.No) { BytesPerByte = 4_000, BytesFree = RuleStepBytes, Pace = 3_000 },
+
         // A member has the key, so the input of these rows is the plaintext.
         new("group-base", ["BaseCodec.TryRead", "BaseCipher.TryDecrypt"], () => [GroupSamples.All.BaseText], bytes =>
         {
@@ -72,6 +85,36 @@ internal static partial class Parsers
             bytes.Length >= Envelope.Bytes && Envelope.TryOpen(TestPerson.SecretOf("ann1"), bytes) is not null ? Reading.Taken() : Reading.No)
             { BytesFree = 1 << 20, Pace = 1_000 },
     ];
+
+    // No write may lead to a state whose base a newcomer refuses.
+    private static string? JudgeAndReload(GroupItems items, Literal.Map transaction)
+    {
+        var (verdict, after) = items.Judge(transaction, AgendaOwner);
+        if (verdict.IsLive && BaseCodec.TryRead(BaseCodec.Write(new(after, []))) is null) throw new InvalidOperationException("its base does not load");
+        return verdict.Reason?.GetType().Name;
+    }
+
+    private static RuleAuthor AgendaOwner => new($"{default(ContentHash)}", "own", []) { Now = 0 };
+
+    // The first two make the state of the others.
+    private static Literal.Map[] AgendaWrites => field ??= Array.ConvertAll<Literal.Map, Literal.Map>(
+    [
+        GroupPayloads.Put("a", Literal.Map.Of(("cost", 1.5), ("place", "i"), ("at", RuleTimes.Example))).With("was", Literal.Map.Empty),
+        new TextOperation(7, [new(0, "ab🙂", [new(8, 4), new(7, 1, 1)])], []).ToPayload("a", "notes"),
+        new TextOperation(20, [new(7, "c"), new(9, "d")], [new(8, 1), new(10, 2)]).ToPayload("a", "notes"),
+        GroupPayloads.Update("a", Literal.Map.Of(("place", "0z"), ("notes", "e"))).With("was", Literal.Map.Of(("place", "i"))),
+        GroupPayloads.Increment("a", Literal.Map.Of(("cost", 0.25))),
+        GroupPayloads.EraseHistory("a"),
+        GroupPayloads.Delete("a"),
+    ], operation => SpacePayloads.Transact([], [("Agenda", operation)], isReviewed: true));
+
+    private static readonly Lazy<GroupItems> Agenda = new(() =>
+        AgendaWrites[..2].Aggregate(GroupItems.Empty(RuleBook.TryRead(AgendaRules, out _)!), (items, write) => items.Judge(write, AgendaOwner).After));
+
+    private const string AgendaRules = """
+        {"maps":{"Agenda":{"fields":{"cost":"decimal(2)","place":"order","at":"time","notes":"text?"},"history":true,"add":{},"edit":{},"remove":{},
+        "check":{"R":"new.Agenda.where('at', after.at).map(each, each.cost).sum() < 9"}}}}
+        """;
 
     private static readonly byte[] GroupKey = new byte[GroupCrypto.KeyBytes];
 }

@@ -18,6 +18,7 @@ internal sealed class GroupSamples
         _network.Connect(Ann, _network.Relay);
         var bob = _network.Join("bob1", Right.Manage);
         bob.Take("a", "a note");
+        bob.TakeQuietly("c");
         AddPushMessages(bob);
         bob.Do(actions => actions.AddCard(bob.Person!.CardOf("bob2")));
         bob.Do(actions => actions.Strike(bob.Person!.RevocationOf(TestPerson.KeyOf("bob2"))));
