@@ -111,6 +111,41 @@ public sealed class KeptHistoryTests
         Assert.NotNull(HistoryRecorder.Record(transaction, Ann, before, ref after, RuleEvaluator.StepsMax));
     }
 
+    [Fact]
+    public void An_entry_shares_the_steps_of_its_transaction()
+    {
+        // Each of these deletions pays for 1,998 times 64 units, for two runs, and for itself.
+        const int Units = 1_998 * 64;
+        var deletions = Enumerable.Repeat(new TextOperation(1, [], [new(1, 1)]).ToPayload("V1", "notes"), RuleEvaluator.StepsMax / 2_000).ToArray();
+        var typing = new TextOperation(1, [new(0, new('a', Units), [new(1, 1, Age: 1), new(2, Units)])], []);
+        Write(Bob, Put("""{"amount":12}"""), typing.ToPayload("V1", "notes"));
+
+        Write(Bob, deletions);
+        Assert.NotNull(Judge(Bob, [.. deletions, Update("""{"amount":13}""")]));
+    }
+
+    [Fact]
+    public void Rules_with_a_history_need_format_2() => Assert.Equal(2, RuleBook.TryRead("""{"maps":{"M":{"fields":{},"history":true}}}""", out _)!.Format);
+
+    [Fact]
+    public void An_attachment_stays_until_the_history_that_refers_to_it_is_erased()
+    {
+        var network = new TestNetwork(rules: Rules.Replace("bool?", "map?", StringComparison.Ordinal));
+        var receipt = Actors.Attachments.Attachment.Create(Id, Id.ToBytes(), "receipt.jpg", 1, null, null);
+
+        Assert.Equal([Id], LiveAfter(GroupPayloads.Put("V1", Literal.Map.Of(("amount", 1), ("paid", receipt.ToLiteral())))));
+        Assert.Equal([Id], LiveAfter(GroupPayloads.Delete("V1")));
+        Assert.Empty(LiveAfter(Erase));
+
+        ContentHash[] LiveAfter(Literal.Map operation)
+        {
+            network.Ann.Replica.Add(Transact(operation));
+            network.Ann.Advance();
+            network.Sync(network.Relay, network.Ann);
+            return [.. network.Ann.Replica.Parts.SeenAttachments.FindLive()];
+        }
+    }
+
     private ItemMap Stored => _items["Bills"]!.Hidden(HiddenMaps.History);
 
     private string Kinds => string.Join(' ', KeptHistory.Of(_items["Bills"]!, "V1").NewestFirst.Select(entry => entry.Did));

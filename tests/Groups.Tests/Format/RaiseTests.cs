@@ -63,6 +63,38 @@ public sealed class RaiseTests
         Assert.Equal(isTaken, logs.TryAddPending(entry, null) is null);
     }
 
+    [Fact]
+    public void Typing_in_format_1_is_written_without_the_flag()
+    {
+        Ann.TakeQuietly("a");
+        _network.Settle();
+        Assert.Equal(["a"], Ann.FinalSeats.Keys);
+    }
+
+    [Fact]
+    public void The_last_byte_that_format_2_adds_to_an_entry_cannot_spell_its_absence()
+    {
+        var quiet = new ChapterEntry.Transaction(default, default, default(Model.Hashing.ContentHash), new byte[64]) { IsQuiet = true };
+        GroupEntry[] entries = [GroupEntry.Sign(default, quiet, Ann.Secret.Signing), new TestNetwork().Ann.Replica.RosterLog.Create];
+
+        Assert.All(entries, entry =>
+        {
+            byte[] bytes = entry.Bytes.ToArray();
+            bytes[^(SignatureCheck.Bytes + 1)]--;
+            Assert.Null(GroupEntry.TryRead(default, bytes, out _));
+        });
+    }
+
+    [Theory]
+    [InlineData(1, false), InlineData(2, true)]
+    public void Only_format_2_loads_a_base_with_new_rules(int format, bool isLoaded)
+    {
+        var network = new TestNetwork(format: format, rules: Texts.Minutes.Rules);
+        network.Sync(network.Relay, network.Ann);
+
+        Assert.Equal(isLoaded, network.Join("bob1").Final is not null);
+    }
+
     private TestNode Ann => _network.Ann;
 
     private Wish Raise() => Ann.Do(actions => actions.RaiseFormat(Ann.Person!.Phrase.Signing));

@@ -56,6 +56,16 @@ public sealed class AssociationVerdictTests
     }
 
     [Fact]
+    public void An_amendment_has_the_time_too()
+    {
+        const string Rules = """{ "amend": { "Too late.": "now < timestamp('2027-03-01T18:00:01Z')" }, "maps": {} }""";
+        var items = GroupItems.Empty(RuleBook.TryRead(Rules, out _)!);
+
+        Assert.True(items.Judge(GroupPayloads.Rules(Rules), Shop.Ann with { Now = _now }).Verdict.IsLive);
+        Assert.False(items.Judge(GroupPayloads.Rules(Rules), Shop.Ann with { Now = _now + 1 }).Verdict.IsLive);
+    }
+
+    [Fact]
     public void An_index_is_built_once_and_outlasts_refusals_and_snapshots()
     {
         Write("Bookings", Booking(1, "ann"), Booking(2, "ann"), Booking(3, "ann"));

@@ -200,6 +200,18 @@ public sealed class RestoreWaitTests
     }
 
     [Fact]
+    public void An_earlier_takeover_does_not_end_the_wait_even_if_no_lost_seal_follows_it()
+    {
+        var backup = BackUp(_cy, Ann);
+        TestNetwork.RequireDone(Ann.TakeOver(Relay));
+        Restore(backup);
+
+        _network.Sync(Relay, Ann);
+
+        Assert.Equal((2, true), (Relay.Roster.Reigns.Count, Wait.IsWaiting));
+    }
+
+    [Fact]
     public void A_takeover_in_the_backup_does_not_end_the_wait_although_its_owners_clock_was_ahead()
     {
         Ann.ClockError = TimeSpan.FromDays(1);

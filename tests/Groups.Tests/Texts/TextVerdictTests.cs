@@ -172,6 +172,55 @@ public sealed class TextVerdictTests
         Assert.Equal(isRead, BaseCodec.TryRead(text) is not null);
     }
 
+    [Fact]
+    public void A_hidden_map_needs_format_2_and_an_item()
+    {
+        _items = With("abc", Rules.Replace("text?", "string?", StringComparison.Ordinal));
+        Assert.Equal(1, _items.Format);
+        StoreRuns(new TextRun(7, 3));
+        byte[] text = BaseCodec.Write(new(_items, new()));
+        int itemCountAt = text.AsSpan().IndexOf("/runs"u8) + "/runs".Length;
+
+        Assert.Equal(2, _items.Format);
+        Assert.Null(BaseCodec.TryRead((byte[])[.. text[..itemCountAt], 0, 0, 0, 0]));
+    }
+
+    [Fact]
+    public void An_edit_does_not_replace_a_value_that_is_no_string() =>
+        Assert.IsType<SettledReason.Inapplicable>(Judge(Set(Field, 5), Payload(9, [new(0, "x")])));
+
+    [Theory]
+    [InlineData(SharedText.DeletedRunsMax, 1, 7), InlineData(SharedText.DeletedRunsMax + 1, 1, 1)]
+    [InlineData(0, ItemMap.PropertiesMax, 7), InlineData(0, ItemMap.PropertiesMax + 1, 1)]
+    public void Too_many_stored_deleted_runs_or_lists_count_as_missing(int deleted, int lists, long first)
+    {
+        StoreRuns(lists, [new(7, 3), .. Enumerable.Range(10, deleted).Select(i => new TextRun(2 * i, 1, Age: 1))]);
+
+        Assert.Equal(first, _items.Notes().Runs[0].First);
+    }
+
+    [Fact]
+    public void An_edit_at_the_bounds_of_ages_and_lists_gives_runs_that_a_base_keeps()
+    {
+        StoreRuns(new TextRun(7, 3), new TextRun(20, 1, TextRun.IdMax));
+        Assert.Null(Judge(Payload(1, [], new TextRun(7, 1))));
+        Assert.Equal(_items.Notes().Runs, _items.ThroughBase().Notes().Runs);
+
+        StoreRuns(ItemMap.PropertiesMax, [new(7, 3)], field: "other");
+        Assert.Null(Judge(Payload(9, [new(0, "x")])));
+        Assert.Equal(_items.Notes().Runs, _items.ThroughBase().Notes().Runs);
+    }
+
+    private void StoreRuns(params TextRun[] runs) => StoreRuns(lists: 1, runs);
+
+    // A hostile manager's base can have any lists.
+    private void StoreRuns(int lists, TextRun[] runs, string field = Field)
+    {
+        var fields = Enumerable.Range(1, lists - 1).Select(number => $"field{number}").Append(field);
+        var hidden = ItemMap.Empty.With(Key, Literal.Map.Of([.. fields.Select(name => (name, TextRun.ToList(runs)))]));
+        _items = GroupItems.Of(_items.Rules, [(Map, _items[Map]!), ("Agenda/runs", hidden)]);
+    }
+
     private SettledReason? Judge(params Literal.Map[] operations)
     {
         Assert.Null(GroupItems.CheckForm(Transact(operations)));
