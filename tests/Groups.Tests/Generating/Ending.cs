@@ -51,6 +51,10 @@ internal sealed class Ending(World world, HostileMoves hostile)
     private bool HasLostBlocks => Network.Nodes.Any(node => node.Replica.Parts.Holdings.Next.Last is { } last
         && !Network.Nodes.Any(other => other.Replica.Parts.Logs.Chapters.CopiesOf(last.ChapterId).Any(copy => copy.Reaches(last))));
 
+    // Nobody downloads from a device that is out.
+    private bool HasLostBase => !Keeper.Replica.Condition.IsCurrent
+        && !Network.Nodes.Any(node => (node.Person is null || Head.IsDevice(node.Key)) && node.Replica.Parts.Holdings.HasNewestBase);
+
     private bool CanAnyManagerWriteBase => world.Devices.Exists(device => device.Replica.Own.Right >= Right.Manage && device.Replica.Condition.IsCurrent);
 
     // A restore can erase an owner's own takeover, which only its sealer has. That sealer can show it later, which is a stated limit.
@@ -107,10 +111,12 @@ internal sealed class Ending(World world, HostileMoves hostile)
     {
         if (NeedsLiarsBase && !CanAnyManagerWriteBase) return "a liar's base does not load, and no honest manager can write another";
         if (HasLostBlocks) return "a seal has returned without its blocks";
+        if (HasLostBase) return "a base has returned without its file";
         if (_hasUncountedOwner) return "an owner of the sealer's line does not count";
 
-        // Of two takeovers at once, the winner's author may have lost her right on the loser's line.
-        return world.Devices.Exists(device => !Head.Has(world[device].Head.Reign)) ? "a device has followed another takeover" : null;
+        // A former owner can capture a new relay. And of two takeovers at once, the winner's author may have lost her right on the loser's line.
+        var needed = Network.Nodes.Where(node => node.Person is not null || node.Key == Head.Sealer);
+        return needed.Any(node => !Head.Has(world[node].Head.Reign)) ? "a device or the sealer has followed another takeover" : null;
     }
 
     private void AskForRemovals()
