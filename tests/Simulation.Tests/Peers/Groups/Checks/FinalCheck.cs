@@ -7,7 +7,7 @@ namespace Hhs.Simulation.Tests.Peers.Groups;
 /// <summary>Checks the final items of one device whenever they are durable: each write counts once, stays, and was meant for this device.</summary>
 internal sealed class FinalCheck(Club club, ClubPeer device)
 {
-    private (ContentHash Reign, int Restores, int Choices, HashSet<string> Receipts) _kept = (default, 0, 0, []);
+    private (ContentHash Reign, int Restores, int Choices, bool IsOut, HashSet<string> Receipts) _kept = (default, 0, 0, false, []);
 
     /// <summary>The receipts of all writes that the device has ever shown as final.</summary>
     public HashSet<string> EverFinal { get; } = [];
@@ -24,14 +24,17 @@ internal sealed class FinalCheck(Club club, ClubPeer device)
     {
         var reign = replica.Roster.Reigns[^1];
         string[] undone = _kept.Restores == device.Restores ? [.. _kept.Receipts.Except(receipts)] : [];
-        bool mayGoBack = _kept.Reign != reign.Id || _kept.Choices != device.Choices;
+
+        // A removed member chooses a line by opening her new invitation.
+        bool hasChosen = _kept.Choices != device.Choices || (club.MayFork && _kept.IsOut && device.MayReturn);
+        bool mayGoBack = _kept.Reign != reign.Id || hasChosen;
         if (!mayGoBack && undone.Except(club.MayFork ? device.SkippedBlindly : []).FirstOrDefault() is { } gone)
             return new("final", $"{gone} was final on {device.Name}, and is gone without anybody's decision");
 
         // A device shows its old state until it can read the new line.
         if (!(replica.Parts.Reader.Chapter?.Start >= reign.Number) || replica.Parts.Reader.Choice.IsMade) return null;
         club.Counters.Add("final writes that a person has undone", undone.Length);
-        _kept = (reign.Id, device.Restores, device.Choices, receipts);
+        _kept = (reign.Id, device.Restores, device.Choices, !replica.Own.IsIn, receipts);
         return null;
     }
 
