@@ -42,7 +42,7 @@ internal sealed record WaitReport(string? Reason, IReadOnlyList<(ContentHash Id,
         foreach (var (id, wait) in Groups)
         {
             yield return $"group {id} waits for up to {TextOf(TimeSpan.FromSeconds(wait.Seconds))}. Missing:";
-            if (wait.Missing.Length == 0) yield return "  guests whom this device may have admitted since the backup";
+            if (wait.Missing.Length == 0) yield return "  this device's relay, or guests whom it may have admitted since the backup";
             foreach (var (key, person, isLink) in wait.Missing) yield return $"  {(isLink ? "a guest of the invitation" : "the device")} {key} of {person}";
         }
     }

@@ -116,7 +116,7 @@ internal sealed class GroupReplica : IOutbox
             AdvanceSync();
             return;
         }
-        Parts.Wait.Advance(Sync.Peers.Where(Sync.HasShownLine).SelectMany(peer => peer.Keys), hasPeers: Sync.Peers.Count > 0);
+        Parts.Wait.Advance(Sync.Peers.Select(peer => (peer.Keys, Sync.Access.IsChosenRelay(peer), Sync.HasShownLine(peer))));
         for (long version = -1; version != Parts.Logs.Version;)
         {
             version = Parts.Logs.Version;

@@ -51,24 +51,26 @@ internal sealed class RestoreWait
     }
 
     /// <summary>Begins or ends the wait. Call it before sealing.</summary>
-    /// <param name="shown">The keys of the peers of which this node has all seals and blocks, or which are on another branch.</param>
-    /// <param name="hasPeers">True if any peer is connected.</param>
-    public void Advance(IEnumerable<KeyId> shown, bool hasPeers)
+    /// <param name="peers">The connected peers. One has shown its line if this node has all its seals and blocks, or it is on another branch.</param>
+    public void Advance(IEnumerable<(List<KeyId> Keys, bool IsChosenRelay, bool HasShownLine)> peers)
     {
         // The backup's own takeover can seem to be later, because its time is that of an owner's clock.
         bool isNewReign = _reign != Roster.Reigns[^1].Id;
         _reign = Roster.Reigns[^1].Id;
         if (!_own.IsSealer) return;
+        if (_own.IsIn && !UsesRelay && peers.Any(peer => peer.IsChosenRelay)) _logs.Diary.Put(Note.UsesRelay, default, default);
         BeginStoreWait();
         if (_wait is null) return;
-        foreach (var key in shown.Where(key => Roster.FindReader(key) is { IsIn: true } reader && !IsShown(reader)))
+        var shown = peers.Where(peer => peer.HasShownLine).ToList();
+        foreach (var key in shown.SelectMany(peer => peer.Keys).Where(key => Roster.FindReader(key) is { IsIn: true } reader && !IsShown(reader)))
             _logs.Diary.Put(Note.ShownLine, key.Hash, default);
+        if (AwaitsRelay && shown.Exists(peer => peer.IsChosenRelay)) _logs.Diary.Put(Note.ShownLine, default, default);
 
         var left = Left;
-        if (left == TimeSpan.Zero || (isNewReign && HasLaterTakeover(_wait)) || (!Missing.Any() && !IsAlone)) Begin(null);
+        if (left == TimeSpan.Zero || (isNewReign && HasLaterTakeover(_wait)) || (!Missing.Any() && !IsAlone && !AwaitsRelay)) Begin(null);
 
         // A timer keeps the group loaded, so an idle group sets none.
-        else if (hasPeers || _logs.Entries.List.Count + _logs.Requests.List.Count > 0)
+        else if (peers.Any() || _logs.Entries.List.Count + _logs.Requests.List.Count > 0)
             _environment.HasCome(_environment.Elapsed() + (left < SleepMax ? left : SleepMax));
     }
 
@@ -102,6 +104,11 @@ internal sealed class RestoreWait
 
     // A sealing device may have admitted guests since its backup, and only another device can tell. A group without seals is new.
     private bool IsAlone => _own.IsIn && Roster.Head.Number > 0 && !Roster.Readers.Any(IsShown);
+
+    private bool UsesRelay => _logs.Diary.Has(Note.UsesRelay);
+
+    // Only its relay may have the last seals of a sealing device. Any chosen one will do, because a relay can be replaced.
+    private bool AwaitsRelay => UsesRelay && !_logs.Diary.Has(Note.ShownLine);
 
     private bool IsUnshown(Reader reader) => reader.Kind switch
     {

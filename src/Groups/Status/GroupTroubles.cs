@@ -75,7 +75,7 @@ internal static class GroupTroubles
     private static GroupTrouble OwnWaitOf(RestoreWait wait)
     {
         KeyId[] people = [.. wait.Missing.Where(reader => reader.Kind == ReaderKind.Device).Select(reader => reader.Person).Distinct()];
-        string awaited = people.Length > 0 ? $"the devices of {GroupPast.Join(people)}" : "guests who may have joined since";
+        string awaited = people.Length > 0 ? $"the devices of {GroupPast.Join(people)}" : "its relay, and guests who may have joined since";
         return About(people, GroupTroubleKind.Waiting, $"This device seals the group, and may have lost final changes by a restore. It waits for {awaited}, "
             + "at most three days. Your changes are kept, but are not final. If nothing was lost, resume the group.");
     }

@@ -320,6 +320,25 @@ public sealed class RestoreWaitTests
     }
 
     [Fact]
+    public void A_sealing_device_waits_for_its_relay_which_alone_has_its_last_seals()
+    {
+        var network = TestNetwork.Started("ann1");
+        var (ann, bob) = (network.Ann, network.Join("bob1"));
+        var backup = ann.Store.Copy();
+        network.Disconnect(bob);
+        ann.Take("lost");
+        network.Settle();
+        ann.Restore(backup);
+
+        bob.Take("b");
+        network.Sync(ann, bob);
+        Assert.Empty(bob.FinalSeats);
+        network.Sync(network.Relay, ann);
+
+        Assert.Equal(["b", "lost"], bob.FinalSeats.Keys);
+    }
+
+    [Fact]
     public void A_member_is_told_of_the_wait_also_offline_until_the_sealer_goes_on()
     {
         Relay.Restore(Relay.Store);
