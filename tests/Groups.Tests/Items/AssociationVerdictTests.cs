@@ -55,6 +55,14 @@ public sealed class AssociationVerdictTests
         Assert.Equal(Live, Write("Ballots", vote));
     }
 
+    [Theory]
+    [InlineData(900_000_000_000_000, Live), InlineData(1_844_674_407_370_956, "R")]
+    public void An_int_whose_ten_thousandths_overflow_is_added_to_no_decimal(long whole, string verdict)
+    {
+        _items = GroupItems.Empty(BookWith($"{whole} + after.n > 0"));
+        Assert.Equal(verdict, Write("M", GroupPayloads.Put("k", Literal.Map.Of(("n", 0.5)))));
+    }
+
     [Fact]
     public void An_amendment_has_the_time_too()
     {

@@ -87,6 +87,7 @@ public sealed class ApartTests
     {
         Fork();
         _network.FollowSealer();
+        Assert.False(_bob.Replica.Parts.Reader.Choice.IsMade);
         Fork(mine: "b2", theirs: "c2");
 
         Assert.Equal(["b2", "c"], _bob.FinalSeats.Keys);
@@ -116,6 +117,53 @@ public sealed class ApartTests
 
         Assert.Equal(Relay.Roster.Head.Id, _bob.Roster.Head.Id);
         Assert.Equal(["c"], _bob.FinalSeats.Keys);
+    }
+
+    [Fact]
+    public void A_peer_does_not_bring_the_left_seal_back_before_the_sealers_blocks_have_come()
+    {
+        var dan = _network.Join("dan1");
+        Fork(Then.WritesAndEnd);
+        TestNetwork.RequireDone(_bob.Actions.FollowSealer());
+        _bob.Advance();
+        _network.Disconnect(_bob);
+
+        _network.Sync(dan, _bob);
+
+        Assert.Equal(Relay.Roster.Head.Id, _bob.Roster.Head.Id);
+    }
+
+    [Fact]
+    public void A_device_finds_a_longer_branch_by_itself_when_a_block_does_not_fit()
+    {
+        Fork(kept: Then.Writes);
+
+        Assert.NotNull(_bob.Replica.Sync.Branches.FindRefused(Assert.Single(_bob.Replica.Sync.Peers)));
+    }
+
+    [Fact]
+    public void The_sealer_takes_no_lost_end_that_cuts_its_blocks_off_although_that_seems_newer()
+    {
+        Relay.ClockError = TimeSpan.FromHours(1);
+        Fork(Then.End, Then.Writes, andThen: () => Relay.ClockError = TimeSpan.Zero, bobComes: false);
+        Relay.Restart();
+        _network.Sync(Relay, _cat, _bob);
+
+        Assert.Equal((false, true), (_cat.Replica.Condition.IsApart, _bob.Replica.Condition.IsApart));
+    }
+
+    [Fact]
+    public void Without_the_dropped_seals_a_lower_number_keeps_a_device_from_skipping_to_a_base()
+    {
+        var dan = _network.Join("dan1");
+        _network.Disconnect(dan);
+        Fork(kept: Then.Writes, bobComes: false);
+        _network.Sync(Relay, dan);
+        Erase();
+
+        _network.Sync(dan, _bob);
+
+        Assert.Equal(["b"], _bob.FinalSeats.Keys);
     }
 
     [Fact]

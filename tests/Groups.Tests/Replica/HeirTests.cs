@@ -95,6 +95,7 @@ public sealed class HeirTests
         Restore(backup);
         _bob.Replica.Parts.Doubts.Add(_bob.Roster.FindMember(Ann.Person!.Id)!);
         _network.Sync(hal, _bob);
+        Assert.True(_bob.Replica.Parts.Doubts.Suspects(Ann.Person.Id, hal.Roster));
 
         TestNetwork.RequireDone(hal.TakeOver(hal));
 
