@@ -20,6 +20,10 @@ public sealed class HostileCostTests
             GroupPayloads.EraseHistory(Minutes.Key),
             GroupPayloads.Delete(Minutes.Key),
         ];
+
+        // All empty maps are one instance, and hidden maps begin there too. They must not inherit an index of its items.
+        ItemMap.Empty.IndexOn("place");
+        ItemMap.Empty.LastOrderIn("place");
         var (small, large) = (StateOf(size: 2), StateOf(size: 5_000));
 
         // The trees are deeper, but a copy of the runs alone would take 120,000 bytes.

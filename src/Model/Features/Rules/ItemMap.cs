@@ -113,13 +113,18 @@ internal sealed class ItemMap : MemberState
     {
         if (Array.Find(_fieldIndexes, index => index.Field == field) is { } known) return known;
         var built = FieldIndex.Build(field, ToSorted());
-        _fieldIndexes = [built, .. _fieldIndexes.Take(FieldIndexesMax - 1)];
+        if (MayCache) _fieldIndexes = [built, .. _fieldIndexes.Take(FieldIndexesMax - 1)];
         return built;
     }
 
     /// <summary>Returns the highest order in a property. The first call reads all items, as that of <see cref="IndexOn"/> does.</summary>
-    public LastOrder LastOrderIn(string field) =>
-        _lastOrder is { } known && known.Field == field ? known : _lastOrder = LastOrder.Find(field, ToSorted());
+    public LastOrder LastOrderIn(string field)
+    {
+        if (_lastOrder is { } known && known.Field == field) return known;
+        var found = LastOrder.Find(field, ToSorted());
+        if (MayCache) _lastOrder = found;
+        return found;
+    }
 
     /// <summary>Takes over the indexes of a map that has the same items.</summary>
     public void ShareIndexesOf(ItemMap equal) => (_fieldIndexes, _lastOrder) = (equal._fieldIndexes, equal._lastOrder);
@@ -173,6 +178,9 @@ internal sealed class ItemMap : MemberState
 
     // The indexes that earlier rules have used give way, and those of the present and of pending rules stay.
     private const int FieldIndexesMax = 2 * RuleBook.SearchedFieldsMax;
+
+    // All maps of all groups begin as Empty. A hidden map that inherited a cache from it would write a whole history as JSON for each change.
+    private bool MayCache => this != Empty;
 
     private FieldIndex[] IndexesWith(string key, GroupItem? item)
     {

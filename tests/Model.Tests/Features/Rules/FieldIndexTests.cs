@@ -32,7 +32,7 @@ public sealed class FieldIndexTests
     [Fact]
     public void A_version_has_the_last_order_that_a_scan_finds_and_searches_only_if_the_last_item_has_changed()
     {
-        var (random, items) = (new Random(1), ItemMap.Empty);
+        var (random, items) = (new Random(1), ItemMap.Empty.With("k0", Literal.Map.Empty));
         Literal[] values = ["1", "a", "a1", "b", "z0", "~", 7];
         for (int step = 0; step < 1_000; step++)
         {
