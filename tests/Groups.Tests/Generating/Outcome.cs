@@ -76,7 +76,10 @@ internal sealed class Outcome(World world, Action sync)
             var reason = device.Review.GetValueOrDefault(id);
             Law.Require(isLive || reason is not null || world[device].HasReportedLossOf(id), "once", $"a write of {device.Name} has vanished");
             Law.Require(!isLive || reason is null || reason == Outbox.OutcomeUnknown || reason == Outbox.Removed, "once", $"a refused write of {device.Name} counts");
-            if (!isLive && world[device].OnceLive.Contains(id)) CheckUndone(device, id, reason);
+
+            // A peer can bring an undone write to the new line. If that refuses it, it is in the review like any refused write.
+            bool isRefused = truth.Judged.Contains((id, false)) && reason is not null;
+            if (!isLive && !isRefused && world[device].OnceLive.Contains(id)) CheckUndone(device, id, reason);
             Law.Require(reason != Outbox.OutcomeUnknown || world[device].HasGaps, "once", $"{device.Name} does not know the outcome of a write");
         }
 
