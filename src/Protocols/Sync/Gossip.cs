@@ -305,8 +305,18 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
             if (!NeedsRepeat(peer)) continue;
             peer.Stage.GiveUpIfStuck();
             AnnounceTo(peer);
+            if (peer is { Kind: PeerKind.Original, Announced: not null, Repeats: > 0, IsFrontierPending: false }) AnnounceOldestMissing(peer);
         }
         if (context.Peers.Count > 0) context.ScheduleTimer(KeepAliveTimer, context.Now + _settings.KeepAliveEvery);
+    }
+
+    // A TypeScript peer seeks payloads from the announced heads back, and stops at one that it has. So a broken connection can leave a gap.
+    // Announcing the oldest missing entries as further heads closes it.
+    private void AnnounceOldestMissing(SyncPeer peer)
+    {
+        if (context.IsBlocked(peer) || !context.MayServe(peer)) return;
+        var missing = peer.Stage.Missing(peer.KnownHeads, context.Replica, GapEntriesMax);
+        if (missing.Count > 0) SendFrontier(peer, Position.Of([.. missing.Union(FrontierFor(peer)).Take(WireLimits.HashesMax)]));
     }
 
     private bool NeedsRepeat(SyncPeer peer)
@@ -501,6 +511,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     private static readonly SyncTimer SilentTimer = new(SyncTimerKind.Silent);
     private const int ReceiptAfterEntries = 32;
     private const int RelayReceiptHeadsMax = 4;
+    private const int GapEntriesMax = 256;
     private const int NarrowTipsMax = 64;
     private const int FinalEntriesMax = 4, FinalBytesMax = 16 << 10;
 

@@ -55,6 +55,14 @@ internal sealed class StagedAnnouncer(int stageEntries)
         return lowest;
     }
 
+    /// <summary>Returns the oldest entries that the peer lacks, up to the given count, also those whose predecessors it lacks.</summary>
+    public List<ContentHash> Missing(Position has, ISyncReplica replica, int countMax)
+    {
+        MarkHistory(has, replica);
+        var indices = Enumerable.Range(_firstMissing, Math.Clamp(replica.Count - _firstMissing, 0, stageEntries));
+        return [.. indices.Where(index => !Has(index)).Take(countMax).Select(index => replica.HashAt(index))];
+    }
+
     private void MarkHistory(Position announced, ISyncReplica replica)
     {
         if (IsDevice && _firstMissing == 0 && _bits.Length == 0) _firstMissing = FindFirstMissing(announced, replica);
