@@ -1,6 +1,7 @@
 // The types of a group.
 import { keepOffline, open, storedScreen, type Group, type GroupStatus, type RuledGroup } from '../../../src/Tab/wwwroot/hhs.js';
-import { useAll, useGroupStatus, useIsFinal, useMembers, usePresence, useReview, useSync } from '../../../src/Tab/wwwroot/react.js';
+import { useAll, useGroupStatus, useHistory, useIsFinal, useMembers, usePresence, useReview, useSync, useUndo } from '../../../src/Tab/wwwroot/react.js';
+import { bindText } from '../../../src/Tab/wwwroot/textarea.js';
 
 type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;
 declare function typeOf<Actual>(value: Actual): { is<Expected>(...proof: Same<Actual, Expected> extends true ? [] : [never]): void };
@@ -40,6 +41,22 @@ const [latest] = await club.map('Seats').history('12');
 typeOf(latest?.changes[0]?.after?.by).is<string | undefined>();
 if (latest) await club.revert(latest);
 hhs.undo(club, club.map('Seats'));
+await seats.eraseHistory('12');
+typeOf(useHistory(seats, '12')![0].changes[0].before).is<Seat | null>();
+typeOf(useUndo(club).canUndo).is<boolean>();
+await club.raiseFormat({ words: '' });
+
+const houseRules = { maps: { Agenda: { fields: { notes: 'text', place: 'order' }, add: {}, edit: {} } } } as const;
+const house = await hhs.group<typeof houseRules>('house', { rules: houseRules }), agenda = house.map('Agenda');
+const roof = await agenda.add({ notes: '' }), notes = agenda.text(roof, 'notes');
+typeOf((await agenda.get(roof))!.place).is<string | undefined>();
+await notes.insert(0, 'It leaks.');
+typeOf(await notes.all()).is<string>();
+typeOf(useAll(notes)).is<string | undefined>();
+bindText(notes, document.createElement('textarea'));
+await agenda.move(roof);
+await agenda.move(roof, { before: 'door' });
+await house.transact({ do: [['Agenda', 'move', roof], ['Agenda', 'move', roof, 'door']] });
 
 // @ts-expect-error: the rules have no such map
 club.map('Tables');
@@ -49,3 +66,7 @@ await club.transact({ do: [['Seats', 'put', '12', {}]] });
 await club.invite({});
 // @ts-expect-error: only an item has a history
 await club.history();
+// @ts-expect-error: a text is one property of an item
+agenda.text(roof);
+// @ts-expect-error: an item moves before a key, not to an index
+await agenda.move(roof, { before: 0 });
