@@ -39,6 +39,36 @@ public sealed class HostileCostTests
         Assert.InRange(CostOf(items, edits), 0, 1.5 * CostOf(items, edits[..400]));
     }
 
+    [Fact]
+    public void A_member_cannot_have_an_index_built_again_by_refused_or_unsealed_writes()
+    {
+        var (items, member) = (StateOf(size: 5_000), Owner with { Right = "write" });
+        Literal.Map[] writes =
+        [
+            Minutes.Transact(Minutes.Set("place", "k")),
+            Minutes.Transact(Minutes.Set("place", "z")),
+            Minutes.Transact(Minutes.Set("place", "z")).With("onConflict", "review"),
+            Minutes.Transact(GroupPayloads.Delete("1"), Minutes.Set("place", "z")),
+            GroupPayloads.Rules(Rules.Replace("where('place'", "where('amount'", StringComparison.Ordinal)),
+        ];
+        long first = Allocations.Of(() => Replay());
+
+        // Unsealed writes are judged again on the final items after each seal, and their results are dropped.
+        Assert.Equal([true, false, false, false, false], Replay());
+        Assert.InRange(Allocations.Of(() => Replay()), 0, first / 4);
+
+        List<bool> Replay()
+        {
+            var (shown, areLive) = (items, new List<bool>());
+            foreach (var write in writes)
+            {
+                (var verdict, shown) = shown.Judge(write, member);
+                areLive.Add(verdict.IsLive);
+            }
+            return areLive;
+        }
+    }
+
     // The first verdict also builds the index.
     private static long CostOf(GroupItems items, params Literal.Map[] operations)
     {
