@@ -179,6 +179,45 @@ public sealed class CheckedPageTests(ChromiumFixture chromium) : IClassFixture<C
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Typing_whose_answer_was_lost_with_the_leading_tab_appears_once_although_the_servers_text_has_changed()
+    {
+        var leader = await _site.LogInAsync("ann");
+        await RunAsync(leader, "await use('text', 'notes'); await notes.insert(0, 'leaks'); await saved(notes);");
+        var tab = await _site.OpenTabAsync(leader.BrowserContext);
+        await RunAsync(tab, """
+            await use('text', 'notes');
+            const { bindText } = await import('/sync/textarea.js');
+            window.area = document.body.appendChild(document.createElement('textarea'));
+            const edit = notes.edit.bind(notes), leaderHasGone = new Promise(done => window.goOn = done);
+            notes.edit = async call => {
+              if (call.splices?.length > 0 && !window.isWritten) {
+                await edit(call);
+                window.isWritten = true;
+                await leaderHasGone;
+              }
+              return edit(call);
+            };
+            bindText(notes, area);
+            await until(() => !area.readOnly && area.value === 'leaks');
+            area.setRangeText('It ', 0, 0, 'end');
+            area.dispatchEvent(new Event('input'));
+            await until(() => window.isWritten);
+            await notes.insert(8, '!');
+            await saved(notes);
+            """);
+        await (await _site.App.Get<IReplicatedTexts>().OpenAsync("a")).InsertAsync(9, "?");
+
+        await leader.CloseAsync();
+
+        await RunAsync(tab, """
+            await until(async () => await notes.all() === 'It leaks!?');
+            goOn();
+            await until(() => area.value.endsWith('?'));
+            same([area.value, await notes.all()], ['It leaks!?', 'It leaks!?']);
+            """);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task Rebasing_typed_edits_onto_a_changed_text_shifts_them_and_deletes_no_text_that_the_user_has_not_seen()
     {
         var page = await chromium.OpenAsync(await chromium.StartAsync());
