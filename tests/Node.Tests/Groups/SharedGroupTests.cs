@@ -50,7 +50,7 @@ public sealed class SharedGroupTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_sync_does_not_fail_for_a_rollback_that_the_review_has_shown()
+    public async Task A_sync_does_not_fail_for_a_rollback_that_the_review_has_shown_and_a_later_edit_waits_there_with_both_values()
     {
         using DataFolder server = new(), ann = new(), bob = new();
         await using var relay = server.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--json");
@@ -69,6 +69,27 @@ public sealed class SharedGroupTests
         Assert.Single(await ann.JsonAsync("review", "club"));
 
         Assert.Equal("synced", (await ann.JsonAsync("sync", "club"))[0].Text("event"));
+        await EditTogetherAsync(ann, bob);
+    }
+
+    // Both edit the seat that Bob has won, and Ann syncs last.
+    private static async Task EditTogetherAsync(DataFolder ann, DataFolder bob)
+    {
+        string rules = Club.Rules.Replace("\"add\": {}", "\"add\": {}, \"edit\": {}", StringComparison.Ordinal);
+        await ann.JsonAsync("rules", "club", "--set", ann.Write("new.json", rules));
+        await ann.JsonAsync("sync", "club");
+        await bob.JsonAsync("sync", "club");
+        string edit = (await ann.JsonAsync("tx", "club", "--do", """Seats update a1 {"name":"Cleo"}"""))[0].Text("entry");
+        await bob.JsonAsync("tx", "club", "--do", """Seats update a1 {"name":"Dan"}""");
+        await bob.JsonAsync("sync", "club");
+
+        await ann.SaysAsync(ExitCode.Failed, "sync", "club");
+
+        string review = await ann.SaysAsync(0, "review", "club");
+        Assert.Contains("meanwhile. Seats 'a1' has name = Dan, and you wrote Cleo.", review, StringComparison.Ordinal);
+        Assert.Contains("a1,Dan", await ann.SaysAsync(0, "export", "club", "--map", "Seats"), StringComparison.Ordinal);
+        await ann.JsonAsync("resolve", "club", edit, "retry");
+        Assert.Contains("a1,Cleo", await ann.SaysAsync(0, "export", "club", "--map", "Seats"), StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]
