@@ -1,4 +1,9 @@
+using System.Text.Json.Nodes;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Tests;
 using Hhs.Browser.Tests.Chromium;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Browser.Tests.Coop;
 
@@ -44,13 +49,12 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_coop_with_earlier_rules_keeps_working_and_can_remove_a_poll_after_adopting_the_present_ones()
+    public async Task A_coop_of_format_1_with_earlier_rules_keeps_working_and_adopts_the_present_ones_after_raising_its_format()
     {
-        await using var app = new CoopApp();
+        await using var app = new CoopApp { Settings = [("Hhs:relay:members-only", "false")] };
         app.Start();
         app.Edits["/rules.json"] = File.ReadAllText(Checkout.At("tests/Model.Tests/Features/Rules/Examples/Unsafe/coop.json"));
-        var ann = await Neighbour.VisitAsync(await chromium.StartAsync(), app.Address);
-        await ann.FoundAsync("Ann");
+        var ann = await OwnFirstFormatAsync(app);
         await ann.OpenAsync("Tools");
         await ann.SubmitAsync("Lend", new { name = "Drill" });
         await ann.ClickAsync("Borrow");
@@ -68,6 +72,13 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await ann.SeesAsync("Dismiss as moderator");
         app.Edits.Clear();
         await ann.ReloadFromSiteAsync();
+        await ann.SeesAsync("first update the group’s format under Settings", within: "This site has new rules");
+        await ann.ClickAsync("Adopt these rules");
+        await ann.SeesAsync("This needs the group’s new format.");
+        await ann.OpenAsync("Settings");
+        await ann.ClickAsync("Update the group’s format");
+        await ann.ClickAsync("Update the format");
+        await ann.NoLongerSeesAsync("the group’s format");
         await ann.ClickAsync("Adopt these rules");
         await ann.NoLongerSeesAsync("This site has new rules");
         await ann.OpenAsync("Polls");
@@ -76,6 +87,22 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await ann.ClickAsync("Remove");
         await ann.SeesAsync("No polls yet.");
     }
+
+    // A page founds only groups of the newest format. So a node founds this one, and makes Ann an owner.
+    private async Task<Neighbour> OwnFirstFormatAsync(CoopApp app)
+    {
+        var relay = app.Services.GetRequiredService<HhsNode>();
+        await using var founder = await HhsNode.StartAsync(new() { Peers = [new(relay.KeyId.Hash, new(app.RelayUrl))] });
+        await FirstFormatGroup.FoundAsync(founder, "coop", app.Edits["/rules.json"], relay.KeyId);
+        var group = await founder.Groups.OpenAsync<Maps>("coop");
+        var ann = await Neighbour.VisitAsync(await chromium.StartAsync(), $"{app.Address}/#join={await group.InviteAsync(MemberRight.Write)}");
+        await ann.JoinAsync("Ann");
+        await Eventually.Holds(async () => (await group.MembersAsync()).Count == 2, "Ann has joined");
+        await group.SetRightAsync((await group.MembersAsync()).Single(member => member.Person != group.Me).Person, MemberRight.Own);
+        return ann;
+    }
+
+    private sealed record Maps(MapMember<JsonObject> People);
 
     private static async Task PostAsync(Neighbour ann, Neighbour bob, Neighbour cy)
     {

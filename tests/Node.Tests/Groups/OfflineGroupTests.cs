@@ -1,3 +1,5 @@
+using Hhs.Actors.Node;
+
 namespace Hhs.Node.Tests.Groups;
 
 /// <summary>The commands on the folder of a founder who has no peer.</summary>
@@ -25,6 +27,26 @@ public sealed class OfflineGroupTests
         await ann.SaysAsync(ExitCode.Refused, "tx", "club", "--require", "Seats absent a1", "--do", "Seats delete a1");
         await ann.SaysAsync(0, "rules", "club", "--set", ann.Write("new.json", Club.Rules.Replace("Ask a", "Call a", StringComparison.Ordinal)));
         Assert.Contains("Call a manager.", await ann.SaysAsync(0, "rules", "club"), StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_group_of_format_1_keeps_its_items_and_takes_newer_rules_after_its_owner_has_raised_the_format()
+    {
+        using var ann = new DataFolder();
+        await using (var node = await HhsNode.StartAsync(new() { DataDirectory = ann.Path, Introduce = false }))
+            await FirstFormatGroup.FoundAsync(node, "club", Club.Rules, node.KeyId);
+        await ann.BookAsync("a1", "Ann");
+        string rules = ann.Write("new.json", Club.Rules.Replace("\"string\"", "\"string\", \"until\": \"time?\"", StringComparison.Ordinal));
+        Assert.Contains("'hhs group raise-format club'", await ann.SaysAsync(0, "group", "status", "club"), StringComparison.Ordinal);
+        Assert.Contains("raise its format", await ann.SaysAsync(ExitCode.Refused, "rules", "club", "--set", rules), StringComparison.Ordinal);
+
+        Assert.Contains("has format 2", await ann.SaysAsync(0, "group", "raise-format", "club"), StringComparison.Ordinal);
+
+        Assert.Contains("has format 2", await ann.SaysAsync(0, "group", "raise-format", "club"), StringComparison.Ordinal);
+        Assert.DoesNotContain("raise-format", await ann.SaysAsync(0, "group", "status", "club"), StringComparison.Ordinal);
+        await ann.SaysAsync(0, "rules", "club", "--set", rules);
+        Assert.Equal(("live", true), await ann.FateAsync(await ann.BookAsync("a2", "Bob")));
+        Assert.Matches("(?s)Ann.*Bob", await ann.SaysAsync(0, "show", "club"));
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -34,6 +34,7 @@ const Failures = [
   [/older than your removal|you were removed from the group/, `You were removed from the group after this link was made. ${AskForLink}`],
   [/you are a member already/, 'You are a member already. Add this device with your recovery phrase.'],
   [/belongs to this recovery phrase|not a device of this recovery phrase|phrase is another one/, 'That is not your recovery phrase.'],
+  [/this needs format 2/, 'This needs the group’s new format. An owner can update it under Settings.'],
   [/a space with rules is read-only/, 'Nobody can write until an owner has upgraded the group.'],
   [/the space is read-only/, 'The group is being upgraded. Try again in a moment.'],
   [/cannot decrypt some of the space's changes/, 'This device cannot read the latest changes yet. Try again when another member has been online.'],
