@@ -9,7 +9,8 @@ internal static class RefusalText
 {
     public static string Of(SettledReason.RuleFails refusal)
     {
-        if (refusal.Reason is RuleJudge.NoRule or RuleJudge.NoMap) return Report.Visible(GroupReasons.Of(refusal));
+        if (refusal is { Reason: RuleJudge.NoRule or RuleJudge.NoMap } or { Reason: ItemConflicts.Reason, Error: not null })
+            return Report.Visible(GroupReasons.Of(refusal));
         string item = refusal.Map.Length == 0 ? "" : $"{refusal.Map} '{refusal.Key}'";
         string details = string.Join(": ", ((string?[])[item, refusal.Error]).Where(part => !string.IsNullOrEmpty(part)));
         return Report.Visible(details.Length == 0 ? refusal.Reason : $"{refusal.Reason} ({details})");
