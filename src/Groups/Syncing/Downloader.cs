@@ -216,7 +216,9 @@ internal sealed class Downloader(
         if (peer.Side is { } side && (!hasMore || !room.MayDownloadFrom(peer))) lines.Consider(side, source);
         if (hasMore) return;
         EndRoster(peer, hasAdvanced, source);
-        peer.Declined = blocks.Length > 0 ? peer.Considered : null;
+
+        // The answer is also empty if this node has kept the peer's whole line.
+        peer.Declined = blocks.Length > 0 || peer.Side is not null ? peer.Considered : null;
     }
 
     // A device's user may accept a declined line much later. Downloading it again for each new seal would use up both sides' budgets.

@@ -198,6 +198,25 @@ public sealed class ApartTests
     }
 
     [Fact]
+    public void A_device_stays_apart_when_a_sealing_device_asks_for_its_line_again()
+    {
+        var network = new TestNetwork("ann1");
+        var (ann, bob) = (network.Ann, network.Join("bob1", Right.Manage, through: network.Ann));
+        var backup = ann.Store.Copy();
+        network.Invite(bob);
+        ann.Restart(backup);
+        TestNetwork.RequireDone(ann.Do(actions => actions.EndChapter()));
+        network.Sync(ann, bob);
+        Assert.True(bob.Replica.Condition.IsApart);
+
+        ann.Replica.Sync.AskAgain();
+        ann.Advance();
+        network.Settle();
+
+        Assert.True(bob.Replica.Condition.IsApart);
+    }
+
+    [Fact]
     public void The_sealer_takes_no_erased_end_of_another_branch()
     {
         Fork(Then.Writes, andThen: Erase, bobComes: false);
