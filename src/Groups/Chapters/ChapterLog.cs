@@ -44,7 +44,7 @@ internal sealed class ChapterLog(IGroupStore store, ContentHash group, ContentHa
     public GroupEntry SealAt(int number) => number == Count ? TipSeal! : BlockAt(number).Seal;
 
     /// <summary>Returns true if this copy has the seals up to a place, and not those of another branch.</summary>
-    public bool Reaches(ChapterPlace place) => place.Count <= Count && (place.Count == 0 || SealAt(place.Count).Id == place.Tip);
+    public bool Reaches(ChapterPlace place) => place.Count <= Count && (place.Count == 0 || SealIdAt(place.Count) == place.Tip);
 
     /// <summary>Works like <see cref="Reaches"/>, and also counts the records that belong to another line.</summary>
     public bool Stores(ChapterPlace place) => place.Count <= store.CountOf(name) && (place.Count == 0 || BlockAt(place.Count).Id == place.Tip);
@@ -101,6 +101,9 @@ internal sealed class ChapterLog(IGroupStore store, ContentHash group, ContentHa
         Claims.Restore(reader);
         return Count <= store.CountOf(name) && Reaches(Tip);
     }
+
+    // A reader asks for the seal before each new block. That block names it, which spares reading the store.
+    private ContentHash SealIdAt(int number) => _new.GetValueOrDefault(number + 1)?.Seal.Body is ChapterSeal next ? next.After.Tip : SealAt(number).Id;
 
     private void Summarize(Block block, Roster roster)
     {

@@ -45,7 +45,9 @@ internal sealed class FieldWriter
     /// <summary>Writes bytes whose length the reader knows.</summary>
     public FieldWriter Fixed(ReadOnlySpan<byte> bytes)
     {
-        _bytes.Write(bytes);
+        // Without room for a signature after it, a large field would be copied again into a buffer of twice its size.
+        bytes.CopyTo(_bytes.GetSpan(bytes.Length + SignatureCheck.Bytes));
+        _bytes.Advance(bytes.Length);
         return this;
     }
 

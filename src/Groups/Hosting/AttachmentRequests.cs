@@ -61,7 +61,7 @@ internal sealed class AttachmentRequests : IGroupRequests
 
     private void OnWrite(GroupWrite write)
     {
-        if (_hasNewReferences && _needed is null) return;
+        if (write.HasNoAttachments || (_hasNewReferences && _needed is null)) return;
         var json = JsonText.Write(write.Transaction);
         _hasNewReferences |= ReferenceMarkers.MayContainReference(json);
         _needed?.Files.UnionWith(SeenAttachments.In(json));

@@ -12,4 +12,7 @@ internal sealed record GroupWrite(ContentHash Id, KeyId Device, long Number, Lit
 {
     /// <summary>The person as the rules see her, with the id of this write.</summary>
     public RuleAuthor? Author { get; init; } = Author?.Of(Id);
+
+    /// <summary>True if the transaction is known to refer to no attachment.</summary>
+    public bool HasNoAttachments { get; init; }
 }

@@ -1,3 +1,5 @@
+using Hhs.Replicas;
+
 namespace Hhs.Groups;
 
 /// <summary>A decrypted write whose transaction is well formed.</summary>
@@ -36,6 +38,10 @@ internal sealed record OpenedWrite(ContentHash Id, PlainWrite Plain, Literal.Map
     public GroupWrite At(Roster roster, int seal, bool isOwn)
     {
         var author = AuthorAt(roster, seal);
-        return new(Id, Device, Number, Transaction, author?.Person ?? (roster.FindReader(Device)?.Person ?? Device).ToString(), author, isOwn);
+        return new(Id, Device, Number, Transaction, author?.Person ?? (roster.FindReader(Device)?.Person ?? Device).ToString(), author, isOwn)
+        {
+            // Another device may have spelled its JSON differently.
+            HasNoAttachments = isOwn && !ReferenceMarkers.MayContainReference(Plain.Json.Span),
+        };
     }
 }
