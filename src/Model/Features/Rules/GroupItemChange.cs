@@ -17,13 +17,15 @@ internal sealed record GroupItemChange(string Map, MapRules Rules, string Key, L
         items.Sort(static (x, y) => x.Map == y.Map ? string.CompareOrdinal(x.Key, y.Key) : string.CompareOrdinal(x.Map, y.Map));
 
         var changes = new List<GroupItemChange>(items.Count);
+        var (old, present) = (ItemMap.Empty, ItemMap.Empty);
         for (int i = 0; i < items.Count; i++)
         {
             var (map, key) = items[i];
             if (i > 0 && items[i - 1] == (map, key)) continue;
-            var (was, now) = (before(map)[key], after(map)[key]);
+            if (i == 0 || items[i - 1].Map != map) (old, present) = (before(map), after(map));
+            var (was, now) = (old[key], present[key]);
             var changed = Differences((was ?? Literal.Map.Empty).Entries, (now ?? Literal.Map.Empty).Entries);
-            if (ItemRuns.ChangedFields(before(map), after(map), key) is [_, ..] renumbered)
+            if (ItemRuns.ChangedFields(old, present, key) is [_, ..] renumbered)
                 changed = [.. changed.Union(renumbered).Order(StringComparer.Ordinal)];
             if (changed.Count > 0 || (was is null) != (now is null)) changes.Add(new(map, book.Maps[map], key, was, now, changed));
         }

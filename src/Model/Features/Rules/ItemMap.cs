@@ -97,8 +97,9 @@ internal sealed class ItemMap : MemberState
     /// <inheritdoc cref="With"/>
     public ItemMap WithItem(string key, GroupItem? item)
     {
-        int others = Find(key) is null ? Count : Count - 1;
         var changes = item is null && Saved.Find(key, _savedVersion) is null ? _changes.Remove(key) : _changes.SetItem(key, item);
+        var old = changes.Count > _changes.Count ? Saved.Find(key, _savedVersion) : Find(key);   // A tree that has grown did not have the key.
+        int others = old is null ? Count : Count - 1;
         return new(Saved, _savedVersion, item is null ? others : others + 1, changes)
         {
             _fieldIndexes = IndexesWith(key, item), _lastOrder = _lastOrder?.With(key, item), Hiddens = Hiddens,
