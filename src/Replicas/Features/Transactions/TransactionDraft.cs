@@ -89,8 +89,9 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
     }
 
     /// <summary>Returns the properties whose values differ from those of an item. A null property and a missing one are the same.</summary>
-    public static Literal.Map Differences(Literal.Map item, Literal.Map written) =>
-        Literal.Map.FromPairs([.. written.Entries.ToArray().Where(property => !Equals(item[property.Key], ValueOrNull(property.Value)))]);
+    public static Literal.Map Differences(Literal.Map item, Literal.Map written) => item.Count == 0
+        ? ItemMap.WithoutNulls(written)
+        : Literal.Map.FromPairs([.. written.Entries.ToArray().Where(property => !Equals(item[property.Key], ValueOrNull(property.Value)))]);
 
     private void Append(string map, Literal.Map operation)
     {
