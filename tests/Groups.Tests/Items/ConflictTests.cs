@@ -105,6 +105,27 @@ public sealed class ConflictTests
         Assert.Equal((true, false), (stored.Span.IndexOf("mine"u8) >= 0, stored.Span.IndexOf("secret"u8) >= 0));
     }
 
+    [Theory]
+    [InlineData("secret", false), InlineData("", true)]
+    public void After_an_erasure_a_late_write_is_sent_only_if_the_item_has_the_value_that_it_quotes(string quote, bool isSent)
+    {
+        var network = TestNetwork.Started();
+        var (ann, bob) = (network.Ann, network.Join("bob1"));
+        ann.Take("a", note: "secret");
+        network.Settle();
+        network.Disconnect(bob);
+        var write = bob.Write([], GroupPayloads.Update("a", Literal.Map.Of(("note", ""))).With("was", Literal.Map.Of(("note", quote))));
+        ann.Free("a");
+        ann.Take("a", note: "");
+        network.Settle();
+
+        TestNetwork.RequireDone(ann.Do(actions => actions.Forget()));
+        network.Sync(network.Relay, bob);
+
+        Assert.Equal((isSent, !isSent), (ann.Verdicts.ContainsKey(write), bob.Review.ContainsKey(write)));
+        Assert.DoesNotContain(ann.Replica.Parts.Reader.History(), each => each.Write.Plain.Json.Span.IndexOf("secret"u8) >= 0);
+    }
+
     private static Literal.Map Claim(TestNode device) =>
         GroupPayloads.Put("a", Literal.Map.Of(("by", $"{device.Person!.Id}"), ("note", ""))).With("was", Literal.Map.Empty);
 

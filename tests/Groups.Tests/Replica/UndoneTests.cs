@@ -224,6 +224,19 @@ public sealed class UndoneTests
         Assert.Contains(write, _bob.Undone.Keys);
     }
 
+    [Fact]
+    public void The_erasure_of_an_items_history_is_listed_although_the_item_is_equal()
+    {
+        var ola = _network.Join("ola1", Right.Own);
+        string rules = TestNode.Rules.Replace("\"fields\"", "\"history\": true, \"fields\"", StringComparison.Ordinal);
+        Sealed(() => Ann.Replica.Add(GroupPayloads.Rules(rules)), () => _bob.Take("b", "a secret"), () => _bob.Free("b"));
+        WhileAnnIsAway(() => ola.Write([], GroupPayloads.EraseHistory("b")));
+        _network.Sync(_next, ola);
+
+        Assert.Equal(2, KeptHistory.Of(ola.Final!["Seats"]!, "b").NewestFirst.Count());
+        Assert.Contains("the erasure of the history of Seats 'b'", Assert.Single(ola.Undone).Value.Reason, StringComparison.Ordinal);
+    }
+
     private void Sealed(params Action[] steps)
     {
         foreach (var step in steps)
