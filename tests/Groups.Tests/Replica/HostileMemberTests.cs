@@ -1,5 +1,7 @@
 using System.Text;
 using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
 using static Hhs.Groups.GroupMessage;
 
 namespace Hhs.Groups.Tests.Replica;
@@ -28,6 +30,45 @@ public sealed class HostileMemberTests
         _network.Sync(Relay, Ann);
 
         Assert.Empty(Ann.FinalSeats);
+    }
+
+    [Fact]
+    public void A_member_cannot_choose_by_a_late_key_what_she_has_written_before_a_deadline()
+    {
+        var (eve, leaving) = (_network.Join("eve1"), _network.Join("ivy1", Right.Read));
+        foreach (var node in new[] { eve, Ann }) _network.Disconnect(node);
+        TestNetwork.RequireDone(leaving.Remove(leaving));
+        var (chapter, connection) = (Relay.Roster.Present, Show(eve, Relay, StatusOf(eve)));
+        var after = chapter.Id;
+        byte[][] seeds = [[.. Enumerable.Repeat((byte)1, 32)], [.. Enumerable.Repeat((byte)2, 32)]];
+        Bet("heads", number: 1, seeds[0]);
+        Bet("tails", number: 2, seeds[1]);
+        _network.Wait(TimeSpan.FromMinutes(1));
+
+        byte[] points = [.. Relay.Roster.ReadersAt(chapter.Start).SelectMany(reader => reader.Point.ToArray())];
+        Send(new KeyBoxes(chapter.Id, points, eve.Environment.Multiply).TryCreate(seeds[1])!);
+        Bet("late", number: 3, seeds[1]);
+        _network.Sync(Relay, Ann);
+
+        Assert.Equal(["late"], Ann.FinalSeats.Keys);
+        Assert.Single(Ann.Replica.Parts.Reader.History(), each => each.Write.Device == eve.Key);
+        var (feed, fed) = (new FeedReader(Ann.Replica.Parts), new List<FeedWrite>());
+        for (var page = FeedPage.Start; page.Next == FeedNext.Now; fed.AddRange(page.Writes)) page = feed.Read(new(page.End, null));
+        Assert.Equal(["late"], fed.SelectMany(write => write.Changes).Select(change => change.Key));
+
+        void Bet(string seat, long number, byte[] seed)
+        {
+            var put = GroupPayloads.Put(seat, Literal.Map.Of(("by", $"{eve.Person!.Id}"), ("note", "")));
+            var write = PlainWrite.Create(eve.Secret, Relay.Replica.Id, number, JsonText.Write(SpacePayloads.Transact([], [("Seats", put)], isReviewed: true)));
+            after = Send(TransactionCipher.Encrypt(write, chapter.Id, after, GroupCrypto.ChapterKey(chapter.Id, seed, _network.GroupSecret)));
+        }
+
+        ContentHash Send(ChapterEntry body)
+        {
+            var entry = GroupEntry.Sign(Relay.Replica.Id, body, eve.Secret.Signing);
+            connection.Send(MessageCodec.WriteUnsealed([entry.Bytes]));
+            return entry.Id;
+        }
     }
 
     [Fact]
