@@ -25,6 +25,20 @@ internal static class ReasonQuotes
     /// <summary>Returns true if a write has values that it expects of an item, in a <c>was</c> or a condition.</summary>
     public static bool HasQuotes(this OpenedWrite write) => OperationsOf(write).Any(HasQuotes) || FindEquals(write.Transaction["require"]) is not null;
 
+    /// <summary>Returns a conflict if a live write quotes a value that is gone. It is live because somebody else has written its new value.</summary>
+    public static SettledReason? FindStaleQuote(this OpenedWrite write, GroupItems before)
+    {
+        Dictionary<string, ItemMap> changed = [];
+        foreach (var operation in OperationsOf(write))
+        {
+            var (map, payload) = (operation.Text("member")!, (Literal.Map)operation["payload"]!);
+            var (items, key) = (changed.GetValueOrDefault(map) ?? before[map]!, GroupPayloads.KeyOf(payload));
+            if (ItemConflicts.QuotesOtherValue(payload, items[key])) return new SettledReason.RuleFails(map, key, ItemConflicts.Reason);
+            changed[map] = items.Apply(payload, out _) ?? items;
+        }
+        return null;
+    }
+
     private static IEnumerable<Literal.Map> OperationsOf(OpenedWrite write) => MapsOf(write.Transaction["ops"]);
 
     private static IEnumerable<Literal.Map> MapsOf(Literal? list) => (list as Literal.Array)?.Items.ToArray().Cast<Literal.Map>() ?? [];

@@ -110,7 +110,7 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
         foreach (var write in _withNewSyntax.Select(id => _byId[id]).Order(Order).ToList()) GiveUp(write, RaiseUndone);
     }
 
-    /// <summary>Once after each erasure, moves the unsent writes that quote values and would be refused to the review. The values may be erased.</summary>
+    /// <summary>Once after each erasure, moves the unsent writes that may quote erased values to the review.</summary>
     /// <param name="items">The final items.</param>
     /// <param name="highestSent">Returns the highest number of a device that is encrypted into the present chapter.</param>
     public void CheckAfterErasure(GroupItems items, Func<KeyId, long> highestSent)
@@ -122,8 +122,12 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
         foreach (var write in _byId.Values.Order(Order).ToList())
         {
             var sealedNow = write with { SealedAt = roster.Present.HasTime ? environment.Seconds() : null };
-            (var verdict, items) = items.Judge(write.Transaction, sealedNow.AuthorAt(roster, roster.Head.Number));
-            if (verdict.Reason is not { } reason || !write.HasQuotes() || write.Number <= highestSent(write.Device)) continue;
+            var (verdict, after) = items.Judge(write.Transaction, sealedNow.AuthorAt(roster, roster.Head.Number));
+            if (!write.HasQuotes() || write.Number <= highestSent(write.Device) || (verdict.Reason ?? write.FindStaleQuote(items)) is not { } reason)
+            {
+                items = after;
+                continue;
+            }
             GiveUp(write.WithoutQuotes(), reason.WithoutQuotes());
             logs.Diary.Compact();
         }

@@ -34,6 +34,10 @@ internal static class ItemConflicts
         return unexpected.Where(name => !AreSame(item[name], written[name]));
     }
 
+    /// <summary>Returns true if the <c>was</c> of an operation has a value that an item lacks.</summary>
+    public static bool QuotesOtherValue(Literal.Map operation, Literal.Map? item) =>
+        operation["was"] is Literal.Map was && NamesOf(was).Any(name => !AreSame(null, was[name]) && !AreSame(item?[name], was[name]));
+
     /// <summary>Returns an operation whose <c>was</c> names the same properties, but quotes no value.</summary>
     public static Literal.Map WithoutQuotes(Literal.Map operation) => operation["was"] is Literal.Map was
         ? operation.With("was", Literal.Map.FromPairs([.. NamesOf(was).Select(name => KeyValuePair.Create(name, ItemMap.Null))]))
