@@ -111,6 +111,10 @@ internal sealed class UndoneWrites
             .ToList();
         bool hasRules = before.Rules.Text != now.Rules.Text && (hasDropped || writes.Exists(write => GroupTransactions.IsAmendment(write.Transaction)));
         List.Add(hasRules ? [new(UndoneKind.Rules, "", "", before.Rules.Text), .. items] : items);
+
+        // An erasure of a history changes no item, so no comparison shows it.
+        var erased = operations.Where(each => each.Action == HistoryRecorder.EraseAction);
+        List.Add(erased.Select(each => UndoneEntry.Notice($"the erasure of the history of {each.Map} '{each.Key}'. An owner must erase it again")));
         if (items.Count > 0) Listed?.Invoke();
     }
 
