@@ -78,6 +78,22 @@ public sealed class TextWritingTests
     }
 
     [Fact]
+    public void Saved_strings_neither_double_nor_bring_back_the_words_between_their_changes()
+    {
+        _ann.Write(Set(Field, "teh key is under the mat, says bob"));
+        SyncAll();
+
+        Save(_ann, "The key is under the mat, says Bob");
+        Save(_bob, "teh spare key is, says bob.");
+        SyncAll();
+
+        Assert.Equal("The spare key is, says Bob.", _ann.Present);
+
+        static void Save(Typist typist, string text) =>
+            Assert.NotNull(typist.Write(new GroupMapMessages.Write(Map, new MapMessages.Put([new StoredItem(Key, true, Literal.Map.Of((Field, text)))]))));
+    }
+
+    [Fact]
     public void Rolled_back_typing_is_one_entry_with_its_corrections_and_a_retry_puts_it_in_place()
     {
         _ann.Type(new TextSplice(3, 0, " wrod"));
