@@ -48,7 +48,8 @@ internal sealed class RevertDraft(TransactionDraft draft, TextIds ids)
     // A writer starts a missing number with an update, which others' increments rely on.
     private static bool IsOnlyIncremented(FeedChange change, string name)
     {
-        bool isSet = change.Before!.Has(name) && (ValuesOf(change, "put", name).Any() || ValuesOf(change, "update", name).Any());
+        // A put also sets the properties that it lacks.
+        bool isSet = change.Operations.Any(each => each.Text("action") == "put") || (change.Before!.Has(name) && ValuesOf(change, "update", name).Any());
         return !isSet && ValuesOf(change, "increment", name).Any();
     }
 

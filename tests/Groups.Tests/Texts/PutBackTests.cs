@@ -33,7 +33,7 @@ public sealed class PutBackTests
     }
 
     [Fact]
-    public void A_member_cannot_block_the_revert_of_a_put_by_an_increment_before_it()
+    public void A_member_cannot_falsify_the_revert_of_a_put_by_an_increment_before_it()
     {
         var rules = RuleBook.TryRead("""{"maps":{"Agenda":{"fields":{"votes":"int?","notes":"text?"},"edit":{}}}}""", out _)!;
         var before = GroupItems.Of(rules, [(Map, ItemMap.Empty.With(Key, Literal.Map.Of(("votes", 7))))]);
