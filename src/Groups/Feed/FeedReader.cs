@@ -65,13 +65,13 @@ internal sealed class FeedReader
     private void ReadNext(FinalState replay, FeedSlice slice, long startOrder)
     {
         var chapter = Roster.FindChapter(replay.Place.ChapterId)!;
-        if (_parts.Seeds.Of(chapter)?.Key is not { } key || replay.Place.Count == _parts.Logs.Chapters.CountOf(chapter))
+        if (_parts.Seeds.Of(chapter) is not { Key: { } key, Place.Count: var keyBlock } || replay.Place.Count == _parts.Logs.Chapters.CountOf(chapter))
         {
             replay.Enter(Roster.Chapters[chapter.Index + 1]);
             return;
         }
         var block = _parts.Logs.Chapters.Of(chapter).BlockAt(replay.Place.Count + 1);
-        slice.Read(replay, block, entry => OpenedWrite.TryOpen(_parts.Logs.Group, entry, key), (OrderOf(replay.Place) + 1).CompareTo(startOrder));
+        slice.Read(replay, block, keyBlock, entry => OpenedWrite.TryOpen(_parts.Logs.Group, entry, key), (OrderOf(replay.Place) + 1).CompareTo(startOrder));
     }
 
     // Returns the latest known state that is not after a place. Returns null if that is the origin, and its file is damaged.

@@ -25,13 +25,14 @@ internal sealed class FeedSlice(Roster roster, FeedPosition start, UInt128 sum, 
     /// <summary>Judges the next block.</summary>
     /// <param name="replay">The state before the block, which it advances.</param>
     /// <param name="block">The block.</param>
+    /// <param name="keyBlock">The number of the block that has the chapter's true key.</param>
     /// <param name="open">Decrypts a transaction, or returns null.</param>
     /// <param name="comparedToStart">Negative if the block comes before that of the position, zero for that block, and else positive.</param>
-    public void Read(FinalState replay, Block block, Func<GroupEntry, OpenedWrite?> open, int comparedToStart)
+    public void Read(FinalState replay, Block block, int keyBlock, Func<GroupEntry, OpenedWrite?> open, int comparedToStart)
     {
         var (place, before, index) = (new ChapterPlace(replay.Place.ChapterId, replay.Place.Count + 1, block.Id), replay.State, -1);
         (_entries, _blockBytes) = (_entries + block.Entries.Count, _blockBytes + block.Bytes.Length);
-        replay.Read(block, roster, Open, (write, at, verdict, after) =>
+        replay.Read(block, roster, keyBlock, Open, (write, at, verdict, after) =>
         {
             Sum += (ulong)(write.Number - before.Numbers[write.Device]);
             if (comparedToStart < 0 || (comparedToStart == 0 && index <= start.Entry)) SumAtStart = Sum;

@@ -34,6 +34,10 @@ internal sealed class ChapterSeeds(GroupLogs logs, ReceivedSecrets secrets, Grou
     /// <summary>Returns true if this device has the whole of an ended chapter, but no box or welcome that opens it.</summary>
     public bool IsWithheld(Chapter chapter) => logs.Chapters.FindComplete(chapter) is not null && Of(chapter) is null && !_isComputing;
 
+    /// <summary>Returns the number of a copy's first block with a key that this device has found true, or 0.</summary>
+    public int KeyBlockIn(ChapterLog log) => log.KeyBlocks.FirstOrDefault(number =>
+        log.BlockAt(number).Entries.Any(entry => logs.Diary.Find(Note.KeyCheck, entry.Id) is { Length: > HashBytes }));
+
     /// <summary>Returns every key that this device has ever had for a chapter, also on a branch that was undone.</summary>
     public IEnumerable<byte[]> AllKeysOf(ContentHash chapter) =>
         TrueSeeds().Where(each => each.Chapter == chapter).Select(each => GroupCrypto.ChapterKey(chapter, each.Seed.Span, secrets.GroupSecret));

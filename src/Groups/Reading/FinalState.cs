@@ -23,14 +23,18 @@ internal sealed class FinalState(ContentHash chapter, GroupState start)
     /// <summary>Judges the transactions of the chapter's next block.</summary>
     /// <param name="block">The block.</param>
     /// <param name="roster">A line that has the block's roster seal.</param>
+    /// <param name="keyBlock">The number of the block that has the chapter's true key.</param>
     /// <param name="open">Decrypts a transaction, or returns null.</param>
     /// <param name="judged">Gets the verdicts.</param>
-    public void Read(Block block, Roster roster, Func<GroupEntry, OpenedWrite?> open, OnJudged judged)
+    public void Read(Block block, Roster roster, int keyBlock, Func<GroupEntry, OpenedWrite?> open, OnJudged judged)
     {
         var seal = (ChapterSeal)block.Seal.Body;
         int at = roster.Find(seal.At)!.Number;
         int format = roster.ChapterAt(at).Format;
-        foreach (var entry in block.Entries)
+
+        // Until the key is sealed, a member could write under several seeds before a deadline, and choose one after it.
+        bool isBeforeKey = seal.Time is not null && Place.Count + 1 < keyBlock;
+        foreach (var entry in isBeforeKey ? [] : block.Entries)
         {
             // A device encrypts a write again if it does not know that an earlier chapter has it. The number makes it count once.
             if (entry.Body is not ChapterEntry.Transaction || open(entry) is not { } write || write.Number <= NumberOf(write.Device)) continue;

@@ -86,15 +86,18 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
         var (replay, found) = (new FinalState(first.Id, start), new List<(OpenedWrite, int, SettledVerdict)>());
         foreach (var chapter in Roster.Chapters.Skip(first.Index).TakeWhile(each => each.Index <= Chapter?.Index))
         {
-            if (seeds.Of(chapter)?.Key is not { } key) continue;
+            if (seeds.Of(chapter) is not { Key: { } key, Place.Count: var keyBlock }) continue;
+            replay.Enter(chapter);
             for (int number = 1; number <= logs.Chapters.CountOf(chapter); number++)
             {
                 var block = logs.Chapters.Of(chapter).BlockAt(number);
-                replay.Read(block, Roster, entry => OpenedWrite.TryOpen(logs.Group, entry, key), (write, at, verdict, _) => found.Add((write, at, verdict)));
+                replay.Read(block, Roster, keyBlock, entry => OpenedWrite.TryOpen(logs.Group, entry, key), Add);
                 foreach (var write in found) yield return write;
                 found.Clear();
             }
         }
+
+        void Add(OpenedWrite write, int at, SettledVerdict verdict, GroupItems after) => found.Add((write, at, verdict));
     }
 
     private Roster Roster => logs.Roster;
@@ -182,7 +185,7 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
         logs.Chapters.Keep(log);
         if (!seed.IsCertain) Guesses[chapter.Id] = seed.Entry;
         bases.Check(chapter, Final!.Start, seed.Key);
-        if (seed.Key is { } key) ReadBlocks(log, logs.Chapters.CountOf(chapter), key);
+        if (seed.Key is { } key) ReadBlocks(log, logs.Chapters.CountOf(chapter), key, seed.Place!.Count);
         if (chapter.End is null) (IsCurrent, PresentSeed) = (true, seed);
         if (Bookmark.In(logs.Diary)?.Place.ChapterId == chapter.Id) logs.Diary.Remove(Note.ReadUpTo);
         return chapter.End is not null;
@@ -206,16 +209,16 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
         }
         if (place.Count >= mark.Place.Count || logs.Chapters.CopiesOf(ended.Id).FirstOrDefault(copy => copy.Reaches(mark.Place)) is not { } log) return;
         if (mark.Guess != default) Guesses[ended.Id] = mark.Guess;
-        ReadBlocks(log, mark.Place.Count, mark.Key);
+        ReadBlocks(log, mark.Place.Count, mark.Key, seeds.KeyBlockIn(log));
     }
 
-    private void ReadBlocks(ChapterLog log, int count, byte[] key)
+    private void ReadBlocks(ChapterLog log, int count, byte[] key, int keyBlock)
     {
         _lastKey = (Final!.Place.ChapterId, key);
         while (Final.Place.Count < count)
         {
             var block = log.BlockAt(Final.Place.Count + 1);
-            Final.Read(block, Roster, Open, Judged!);
+            Final.Read(block, Roster, keyBlock, Open, Judged!);
             Work += block.Entries.Count;
         }
 

@@ -42,7 +42,7 @@ internal sealed class Truth(Archive archive)
         var chapter = archive[place.ChapterId];
         state = chapter.Seal is { } start ? At(start.Ending!) : new(ImmutableSortedDictionary.Create<string, SeatWrite>(StringComparer.Ordinal), [], []);
         if (KeyAt(place) is not { } key) return _states[place] = state;
-        foreach (var block in archive.BlocksUpTo(place))
+        foreach (var block in archive.BlocksUpTo(place).SkipWhile(IsBeforeKey))
         {
             foreach (var entry in block.Entries.Where(entry => entry.Body is ChapterEntry.Transaction))
             {
@@ -52,6 +52,8 @@ internal sealed class Truth(Archive archive)
         }
 
         return _states[place] = state;
+
+        bool IsBeforeKey(Block block) => block.Seal.Body is ChapterSeal { Time: not null } && block.Entries.All(entry => entry.Id != key.Id);
     }
 
     private static byte[] Add<T>(Dictionary<ContentHash, T> known, Literal.Map transaction, T meaning)
