@@ -3,53 +3,63 @@ using Hhs.Model.Types.Text;
 namespace Hhs.Model;
 
 /// <summary>Finds what a user has changed in a string that she saves whole, so that others' edits of the rest stay.</summary>
-/// <remarks>As a patience diff does, it matches the lines that occur once in both strings. It then trims the equal ends of each gap.</remarks>
+/// <remarks>
+/// As a patience diff does, it matches the lines that occur once in both strings, and trims the equal ends of each gap.
+/// It repeats that for the words of each gap, because a word that is inserted again would undo another's deletion of it.
+/// </remarks>
 internal static class LineComparison
 {
     /// <summary>Returns the splices that turn one string into another, by ascending index.</summary>
     public static List<TextSplice> Between(string before, string after)
     {
-        var (old, now) = (UniqueLinesOf(before), UniqueLinesOf(after));
-        var common = old.Where(line => now.ContainsKey(line.Key)).Select(line => new Line(line.Value, now[line.Key], line.Key.Length));
+        var byLines = Compare(0, before, after, "\n");
+        List<TextSplice> byWords = [.. byLines.SelectMany(gap => Compare(gap.Index, before.Substring(gap.Index, gap.Removed), gap.Inserted, " \n"))];
+        return byWords.Count <= WordSplicesMax ? byWords : byLines;
+    }
+
+    private static List<TextSplice> Compare(int index, string before, string after, string separators)
+    {
+        var (old, now) = (UniquePartsOf(before, separators), UniquePartsOf(after, separators));
+        var common = old.Where(part => now.ContainsKey(part.Key)).Select(part => new Part(part.Value, now[part.Key], part.Key.Length));
         List<TextSplice> splices = [];
         int oldEnd = 0, newEnd = 0;
-        foreach (var line in LongestAscending([.. common.OrderBy(line => line.OldIndex)]).Append(new(before.Length, after.Length, 0)))
+        foreach (var part in LongestAscending([.. common.OrderBy(part => part.OldIndex)]).Append(new(before.Length, after.Length, 0)))
         {
-            if (Trimmed(oldEnd, before.AsSpan(oldEnd..line.OldIndex), after.AsSpan(newEnd..line.NewIndex)) is { } splice) splices.Add(splice);
-            (oldEnd, newEnd) = (line.OldIndex + line.Length, line.NewIndex + line.Length);
+            if (Trimmed(index + oldEnd, before.AsSpan(oldEnd..part.OldIndex), after.AsSpan(newEnd..part.NewIndex)) is { } splice) splices.Add(splice);
+            (oldEnd, newEnd) = (part.OldIndex + part.Length, part.NewIndex + part.Length);
         }
         return splices;
     }
 
-    // A line has no line break, so the last line still counts as equal when another is appended.
-    private static Dictionary<string, int> UniqueLinesOf(string text)
+    // A part has no separator, so the last one still counts as equal when another is appended.
+    private static Dictionary<string, int> UniquePartsOf(string text, string separators)
     {
         var (starts, repeated) = (new Dictionary<string, int>(StringComparer.Ordinal), new List<string> { "" });
-        foreach (var line in text.AsSpan().Split('\n'))
+        foreach (var part in text.AsSpan().SplitAny(separators.AsSpan()))
         {
-            if (!starts.TryAdd(text[line], line.Start.Value)) repeated.Add(text[line]);
+            if (!starts.TryAdd(text[part], part.Start.Value)) repeated.Add(text[part]);
         }
-        foreach (string line in repeated) starts.Remove(line);
+        foreach (string part in repeated) starts.Remove(part);
         return starts;
     }
 
-    private static Stack<Line> LongestAscending(Line[] lines)
+    private static Stack<Part> LongestAscending(Part[] parts)
     {
-        List<int> ends = [], endIndexes = [];   // For each length, the line with which the best sequence ends, and its new index.
-        int[] previous = new int[lines.Length];
-        for (int i = 0; i < lines.Length; i++)
+        List<int> ends = [], endIndexes = [];   // For each length, the part with which the best sequence ends, and its new index.
+        int[] previous = new int[parts.Length];
+        for (int i = 0; i < parts.Length; i++)
         {
-            int length = ~endIndexes.BinarySearch(lines[i].NewIndex);
+            int length = ~endIndexes.BinarySearch(parts[i].NewIndex);
             previous[i] = length == 0 ? -1 : ends[length - 1];
             if (length == ends.Count)
             {
                 ends.Add(0);
                 endIndexes.Add(0);
             }
-            (ends[length], endIndexes[length]) = (i, lines[i].NewIndex);
+            (ends[length], endIndexes[length]) = (i, parts[i].NewIndex);
         }
-        Stack<Line> longest = [];
-        for (int i = ends.Count == 0 ? -1 : ends[^1]; i >= 0; i = previous[i]) longest.Push(lines[i]);
+        Stack<Part> longest = [];
+        for (int i = ends.Count == 0 ? -1 : ends[^1]; i >= 0; i = previous[i]) longest.Push(parts[i]);
         return longest;
     }
 
@@ -63,5 +73,7 @@ internal static class LineComparison
         return new(index + head, old.Length - head - tail, now[head..^tail].ToString());
     }
 
-    private readonly record struct Line(int OldIndex, int NewIndex, int Length);
+    private const int WordSplicesMax = 512;   // Each takes room in the write, and one of the text's deleted runs.
+
+    private readonly record struct Part(int OldIndex, int NewIndex, int Length);
 }
