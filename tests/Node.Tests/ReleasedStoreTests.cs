@@ -27,7 +27,7 @@ public sealed class ReleasedStoreTests : IDisposable
     private async Task AssertUnchangedAsync(string release)
     {
         await ZipFile.ExtractToDirectoryAsync(Path.Join(AppContext.BaseDirectory, "ReleasedStores", $"{release}.zip"), _data.Path);
-        string output = await File.ReadAllTextAsync(Path.Join(_data.Path, "expected.txt"));
+        string output = WithTodaysRuleSets(await File.ReadAllTextAsync(Path.Join(_data.Path, "expected.txt")));
         foreach (string[] section in $"\n{output}".Split("\n== ").Skip(1).Select(Lines))
         {
             var (title, expected) = (section[0], section[1..]);
@@ -64,6 +64,12 @@ public sealed class ReleasedStoreTests : IDisposable
         Assert.True(outcome.Code == 0, $"hhs {string.Join(' ', arguments)}: {outcome.Errors}");
         return Lines(outcome.Output);
     }
+
+    // The rule set 662b96b is named v0.1.0, and no rule set is assumed.
+    private static string WithTodaysRuleSets(string output) => output
+        .Replace("\"version\":\"662b96b\"", "\"version\":\"v0.1.0\"", StringComparison.Ordinal)
+        .Replace(",\"assumed\":true", "", StringComparison.Ordinal)
+        .Replace(",\"assumed\":false", "", StringComparison.Ordinal);
 
     private static string[] Lines(string text) => text.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
 
