@@ -22,11 +22,10 @@ public sealed class TwoRuleSetsTests
         for (int seed = 0; seed < 25; seed++)
         {
             var random = new Random(seed);
-            // The log has to tell which rules hold: the other ones are assumed.
             var twin = new TwinLog(CapabilityPayloads.Create(CapabilityType.Original, "seed", [People[0].PublicKey], new Dictionary<string, string[]>
             {
                 ["admin"] = ["admin"], ["mod"] = ["admin", "mod"],
-            }), rules: other);
+            }), rules: rules);
             var naive = rules.HasCapabilitySlots ? new NaiveSlots(twin.Naive) : new NaiveCapabilities(twin.Naive, isOurs: false);
             foreach (var person in People[1..]) Offer(CapabilityPayloads.AddIdentity(person.PublicKey), People[0], NaiveLog.Bit(twin.Naive.Count - 1));
             Assert.Same(rules, twin.Replica.Replica.Rules);
@@ -63,8 +62,7 @@ public sealed class TwoRuleSetsTests
             {
                 var (log, scope) = (twin.Replica.Log, twin.Replica.Replica.Object!.Scope);
                 var preds = log.PositionOf(twin.Version(at));
-                bool isFirst = twin.Naive.Count == 1;
-                if (!isFirst) Assert.Equal(RejectCode.OtherVersion, Assert.IsType<Judgement.Refused>(twin.Replica.Admit(Made(other))).Why.Code);
+                Assert.Equal(RejectCode.OtherVersion, Assert.IsType<Judgement.Refused>(twin.Replica.Admit(Made(other))).Why.Code);
                 var entry = Made(rules);
                 if (log.Contains(entry.Hash)) return;
                 bool isAccepted = naive.Accepts((Literal.Map)entry.Payload, at);

@@ -184,7 +184,7 @@ public sealed class PayloadLimitTests
         "GroupSpace.ReadEntriesMax", "Map.InsertionSortMax", "RecentSnapshot.ElementsMax",
         "NumberText.BytesMax", "NumberText.DigitsMax", "NumberText.ExactDigitsMax", "Reject.ExcerptUnitsMax", "ReplicatedCapabilities.CachedJudgesMax", "ReplicatedCapabilities.CachedKeysMax",
         "ReplicatedRecord.ChildrenOpenMax", "ReplicatedSet.ChildrenOpenMax", "Settlement.ReviewedMax", "StateCache`1.RecentMax", "Settler`1.RecentMax",
-        "Settler`1.NodesPerEntryMax", "ItemTable.IndexesMax", "ItemMap.FieldIndexesMax",
+        "Settler`1.NodesPerEntryMax", "ItemTable.IndexesMax", "ItemMap.FieldIndexesMax", "LineComparison.WordSplicesMax",
         "Settler`1.StepsDownMax", "SpaceEntryReader.RecentMax", "StateChanges.EntriesMax", "StateHead.TypeIdUnitsMax", "StateLimits.KeyBytesMax",
         "StateLimits.LevelsMax", "StateLimits.NodeRecordsMax", "StateLimits.ProofItemsMax", "TextConverter`1.TextBytesMax", "TreeItem.ShortMax",
         "SpellingDifferences.SameOrderMax", "UnindexedTags.CachedKeysMax", "UnindexedTags.SearchesMax", "Varint.BytesMax",

@@ -74,7 +74,7 @@ public sealed class StateVectorTests
     {
         Entry[] all = [.. ((Literal.Array)entries).Items.ToArray().Cast<Literal.Map>().Select(e => Entry.Make(
             e["payload"]!, Position.Of([.. ((Literal.Array)e["prev"]!).Items.ToArray().Select(p => ContentHash.Parse(((Literal.String)p).Value))])))];
-        var replica = new MemoryReplica(all[0].Hash, foreign: foreign);
+        var replica = new MemoryReplica(all[0].Hash, TypeRegistry.BuiltIn.WithAssumedRules(RuleSet.D3c0937), foreign);
         foreach (var entry in all) Assert.IsType<Judgement.Admitted>(replica.Admit(entry));
         return replica;
     }

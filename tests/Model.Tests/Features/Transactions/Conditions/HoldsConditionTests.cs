@@ -93,7 +93,7 @@ public sealed class HoldsConditionTests
         var rules = new AuthorityRules(people.Object.Id.ToString(), new Dictionary<string, string> { ["add"] = "write" }, [], true);
         foreach (var create in (Literal.Map[])[rules.WriteTo(CounterPayloads.Create("c", 5)), SetPayloads.Create(new SetOptions { Seed = "s", Authority = rules })])
         {
-            var replica = MemoryReplica.Of(create, foreign: ForeignObjects.Of(people.Replica));
+            var replica = MemoryReplica.Of(create, TypeRegistry.BuiltIn.WithAssumedRules(RuleSet.D3c0937), ForeignObjects.Of(people.Replica));
             var bob = Holds(Bob.KeyId.ToString(), "write");
             Assert.Equal(new ConditionOutcome.Fails(false), Now(replica, bob));
             var advance = CapabilityPayloads.RefAdvance(people.Object.Id, people.Replica.Log.Frontier);

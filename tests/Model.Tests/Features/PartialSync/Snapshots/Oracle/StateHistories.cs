@@ -19,7 +19,7 @@ internal sealed record StateHistory(string Name, IReadOnlyList<Entry> Entries, T
 {
     public static StateHistory Of(string name, MemoryReplica replica, IForeignObjects? foreign = null) => new(
         name, [.. Enumerable.Range(0, replica.Log.Count).Select(i => Entry.Make(replica.PayloadOf(replica.Log.HashOf(i)), replica.Log.HeaderOf(i).PrevEntryHashes))],
-        TypeRegistry.BuiltIn, foreign ?? NoForeignObjects.Instance);
+        TypeRegistry.BuiltIn.WithAssumedRules(replica.Replica.Rules), foreign ?? NoForeignObjects.Instance);
 
     /// <summary>A replica that got the entries in an order of its own, each after its predecessors.</summary>
     public MemoryReplica Open(Random? order = null)
@@ -140,7 +140,7 @@ internal static class StateHistories
         {
             Seed = name, AcceptRedundantDelete = true, SupportBarrierDelete = true, ContentType = random.Next(4) == 0 ? SetType.Id : null,
             Authority = new(caps.Replica.Id.ToString(), new Dictionary<string, string> { ["add"] = "write", ["delete"] = "admin" }, ["admin"], true),
-        }), foreign: ForeignObjects.Of(caps));
+        }), TypeRegistry.BuiltIn.WithAssumedRules(RuleSet.D3c0937), ForeignObjects.Of(caps));
         Write(replica, length, random, at => random.Next(6) == 0
             ? Sign(CapabilityPayloads.RefAdvance(caps.Replica.Id, caps.Log.PositionOf(RandomVersion(caps.Log, random))))
             : RandomOperations.Next(replica.Replica.Object!, at, random) is var operation && operation.Text("action") == "update" ? operation : Sign(operation));

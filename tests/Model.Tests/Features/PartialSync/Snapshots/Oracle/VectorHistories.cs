@@ -43,7 +43,7 @@ internal static class VectorHistories
     /// <summary>Operations that know nothing of each other.</summary>
     private static MemoryReplica Beside(Literal.Map create, params ReadOnlySpan<Literal.Map> operations)
     {
-        var replica = MemoryReplica.Of(create);
+        var replica = MemoryReplica.Of(create, TypeRegistry.BuiltIn.WithAssumedRules(RuleSet.D3c0937));
         var at = replica.Log.Frontier;
         foreach (var operation in operations) replica.Append(operation, at);
         return replica;
