@@ -25,9 +25,11 @@ internal static class ReasonQuotes
     /// <summary>Returns true if a write has values that it expects of an item, in a <c>was</c> or a condition.</summary>
     public static bool HasQuotes(this OpenedWrite write) => OperationsOf(write).Any(HasQuotes) || FindEquals(write.Transaction["require"]) is not null;
 
-    /// <summary>Returns a conflict if a live write quotes a value that is gone. It is live because somebody else has written its new value.</summary>
+    /// <summary>Returns a reason if a live write quotes a value that is gone.</summary>
+    /// <remarks>It is live because somebody else has written its new value, or because another alternative of its condition holds.</remarks>
     public static SettledReason? FindStaleQuote(this OpenedWrite write, GroupItems before)
     {
+        if (EqualsIn(write.Transaction["require"]).Any(condition => QuotesOtherValue(condition, before))) return ConditionFails;
         Dictionary<string, ItemMap> changed = [];
         foreach (var operation in OperationsOf(write))
         {
@@ -45,9 +47,21 @@ internal static class ReasonQuotes
 
     private static bool HasQuotes(Literal.Map operation) => ((Literal.Map)operation["payload"]!)["was"] is Literal.Map { Count: > 0 };
 
-    private static Literal.Map? FindEquals(Literal? conditions) => MapsOf(conditions)
-        .Select(each => each["equals"] is Literal.Map { Count: > 0 } ? each : FindEquals(each["allOf"] ?? each["anyOf"]))
-        .FirstOrDefault(found => found is not null);
+    private static Literal.Map? FindEquals(Literal? conditions) => EqualsIn(conditions).FirstOrDefault();
+
+    private static IEnumerable<Literal.Map> EqualsIn(Literal? conditions) => MapsOf(conditions)
+        .SelectMany(each => each["equals"] is Literal.Map { Count: > 0 } ? [each] : EqualsIn(each["allOf"] ?? each["anyOf"]));
+
+    private static bool QuotesOtherValue(Literal.Map condition, GroupItems items)
+    {
+        var map = items[condition.Text("member") ?? ""];
+        foreach (var (field, quote) in ((Literal.Map)condition["equals"]!).Entries)
+        {
+            if (ItemLayout.ParseField(field) is not ({ } key, { Length: > 0 } property) || quote.Equals(ItemMap.Null)) continue;
+            if (!quote.Equals(map?[key]?[property])) return true;
+        }
+        return false;
+    }
 
     // Without any condition, a retry would overwrite a value that the user has not seen. So one stays, which expects an empty object.
     private static Literal.Map Unmet(Literal.Map condition) =>

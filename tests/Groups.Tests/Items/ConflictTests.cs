@@ -126,6 +126,27 @@ public sealed class ConflictTests
         Assert.DoesNotContain(ann.Replica.Parts.Reader.History(), each => each.Write.Plain.Json.Span.IndexOf("secret"u8) >= 0);
     }
 
+    [Fact]
+    public void After_an_erasure_a_late_write_is_not_sent_if_an_alternative_of_its_condition_quotes_an_erased_value()
+    {
+        var network = TestNetwork.Started();
+        var (ann, bob) = (network.Ann, network.Join("bob1"));
+        ann.Take("a", note: "secret");
+        network.Settle();
+        network.Disconnect(bob);
+        var either = Parse("""{"anyOf":[{"member":"Seats","equals":{"a/note":"secret"}},{"member":"Seats","equals":{"a/note":""}}]}""");
+        var write = bob.Write([either], GroupPayloads.Update("a", Literal.Map.Of(("note", ""))));
+        ann.Free("a");
+        ann.Take("a", note: "");
+        network.Settle();
+
+        TestNetwork.RequireDone(ann.Do(actions => actions.Forget()));
+        network.Sync(network.Relay, bob);
+
+        Assert.DoesNotContain(ann.Replica.Parts.Reader.History(), each => each.Write.Plain.Json.Span.IndexOf("secret"u8) >= 0);
+        Assert.Equal<ContentHash>([write], bob.Review.Keys);
+    }
+
     private static Literal.Map Claim(TestNode device) =>
         GroupPayloads.Put("a", Literal.Map.Of(("by", $"{device.Person!.Id}"), ("note", ""))).With("was", Literal.Map.Empty);
 
