@@ -217,6 +217,25 @@ public sealed class ApartTests
     }
 
     [Fact]
+    public void A_write_that_a_restored_sealer_seals_before_its_key_still_counts_once()
+    {
+        var leaving = _network.Join("ivy1", Right.Read);
+        Array.ForEach([Ann, _bob, _cat], device => _network.Disconnect(device));
+        TestNetwork.RequireDone(leaving.Remove(leaving));
+        var backup = Relay.Store.Copy();
+        _network.Sync(Relay, _bob);
+        _bob.Take("b");
+        Relay.Restart(backup);
+        Assert.Null(Relay.Replica.Parts.Logs.TryAddPending(_bob.Replica.Parts.Logs.Entries.List.Entries.Last(), new("peer")));
+        Relay.Advance();
+
+        _network.Sync(Relay, _bob, _cat);
+        _network.FollowSealer();
+
+        Assert.All([_bob, _cat], device => Assert.Equal(["b"], device.FinalSeats.Keys));
+    }
+
+    [Fact]
     public void The_sealer_takes_no_erased_end_of_another_branch()
     {
         Fork(Then.Writes, andThen: Erase, bobComes: false);
