@@ -286,6 +286,7 @@ public sealed class GroupImportTests : Scratch
     {
         public void Report(int value)
         {
+            // The import must not go on before the change is done, and this callback cannot await.
             if (value == RowWriter.RowsPerBatch) change().GetAwaiter().GetResult();
         }
     }

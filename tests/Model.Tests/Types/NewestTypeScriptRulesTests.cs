@@ -9,7 +9,7 @@ using Hhs.Model.Types.Capabilities;
 
 namespace Hhs.Model.Tests.Types;
 
-/// <summary>What hhs3-ts v0.1.0 says of each history and value, and what the commit d3c0937 said.</summary>
+/// <summary>Compares our verdicts on each history and value with those of hhs3-ts v0.1.0, and of its commit d3c0937.</summary>
 public sealed class NewestTypeScriptRulesTests
 {
     private static readonly JsonElement Vectors = Vector.File("rules-of-today.json");

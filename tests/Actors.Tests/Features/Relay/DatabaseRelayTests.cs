@@ -84,14 +84,16 @@ public sealed class DatabaseRelayTests : IDisposable
         await using var relay = await StartAsync(settings);
         await using (var ann = await DialAsync(relay, _ann, RecordedHost.FirstUploaded)) await ann.UploadAsync();
         await Eventually.Holds(
-            () => Task.FromResult(relay.Journal.TryGetSetting(StoreKeys.RelayDatabase + RecordedHost.Root, out var ids) && ids.Length == 7 * ContentHash.SizeBytes),
+            () => Task.FromResult(relay.Journal.TryGetSetting(StoreKeys.RelayDatabase + RecordedHost.Root, out var ids)
+                && ids.Length == 7 * ContentHash.SizeBytes),
             "the relay has stored which objects belong to the database");
     }
 
     private static async Task<RecordedHost> DialAsync(HhsNode relay, SecretKey key, string topic)
     {
         RecordedHost? host = null;
-        await Eventually.Holds(async () => (host = await RecordedHost.TryDialAsync(relay.Peers.Listening[0], key, topic)) is not null, "the relay accepts the object");
+        await Eventually.Holds(
+            async () => (host = await RecordedHost.TryDialAsync(relay.Peers.Listening[0], key, topic)) is not null, "the relay accepts the object");
         return host!;
     }
 }

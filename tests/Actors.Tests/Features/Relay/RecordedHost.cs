@@ -24,7 +24,8 @@ internal sealed class RecordedHost(RawPeer peer) : IAsyncDisposable
     public static string FirstUploaded => Upload[0].Topic;
 
     /// <summary>The entries that the real newcomer was sent.</summary>
-    public static HashSet<ContentHash> Downloaded => [.. Newcomer.Select(frame => frame.Message).OfType<SyncMessage.PayloadMsg>().Select(payload => payload.Hash)];
+    public static HashSet<ContentHash> Downloaded =>
+        [.. Newcomer.Select(frame => frame.Message).OfType<SyncMessage.PayloadMsg>().Select(payload => payload.Hash)];
 
     public RawPeer Peer => peer;
 
