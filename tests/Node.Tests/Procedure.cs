@@ -20,7 +20,7 @@ internal static class Procedure
     /// <summary>What is to be typed under a heading, the first block there unless another is asked for.</summary>
     public static string Of(string page, string heading, int block = 0)
     {
-        var section = Regex.Match(Read($"docs/operations/{page}"), $"\n## {heading}\n(?<text>.*?)(\n## |$)", RegexOptions.Singleline);
+        var section = Regex.Match(Read($"docs/operations/{page}"), $"\n###? {heading}\n(?<text>.*?)(\n## |$)", RegexOptions.Singleline);
         var blocks = Regex.Matches(section.Groups["text"].Value, "\n```(sh)?\n(?<commands>.*?)```", RegexOptions.Singleline);
         Assert.True(blocks.Count > block, $"{page}, {heading}");
         return blocks[block].Groups["commands"].Value;

@@ -92,7 +92,7 @@ public sealed class RecoveryTests
             }
         }
 
-        await Procedure.RunAsync(work, Procedure.Of("data.md", "A copied identity"));
+        await Procedure.RunAsync(work, Procedure.Of("../protocol/security.md", "A copied identity"));
         await HhsAsync("node", "seal", "theatre");
         await SyncAsync(work);
         foreach (string data in (string[])["node", "copy"])

@@ -44,7 +44,7 @@ public sealed class HhsLoginOptions
 
     /// <summary>
     /// The maximum memory, in bytes, that one user's merges of many concurrent branches can take in all collections together. The default is 32 MiB.
-    /// Further such writes stay unsaved on the devices. The count has no daily reset. See docs/server/login.md#the-limit-for-merges.
+    /// Further such writes stay unsaved on the devices. The count has no daily reset. See docs/protocol/security.md#memory.
     /// </summary>
     public long MergeBytesMax { get; set; } = 32L << 20;
 

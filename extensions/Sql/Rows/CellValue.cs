@@ -7,7 +7,7 @@ namespace Hhs.Sql;
 /// <remarks>
 /// Programs format values differently: EF Core writes a decimal as a string, and DB Browser writes every value as a string.
 /// Without conversion, such a value would sort incorrectly, or make its item unreadable on all devices.
-/// Source: docs/reference/sql-copies.md#which-edits-are-accepted.
+/// Source: docs/protocol/sql-copies.md#which-edits-are-accepted.
 /// </remarks>
 /// <param name="Value">The value; <see cref="ItemJson.Absent"/> for NULL, and null if the cell is invalid.</param>
 /// <param name="Error">The reason why the cell is invalid; null if it is valid.</param>

@@ -9,7 +9,7 @@ namespace Hhs.Sql;
 /// Converts between stored values and the cells of typed tables.
 /// The cells use the same format in which Microsoft.Data.Sqlite sends parameters, so that equality comparisons in EF Core and Dapper queries match.
 /// </summary>
-/// <remarks>Source: docs/reference/sql-copies.md#which-type-does-a-column-have.</remarks>
+/// <remarks>Source: docs/protocol/sql-copies.md#which-type-does-a-column-have.</remarks>
 internal static class TypedCells
 {
     /// <summary>Converts a stored value to a cell; null if the value does not match the type.</summary>
