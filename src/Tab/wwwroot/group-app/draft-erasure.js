@@ -1,5 +1,6 @@
 // A draft can quote an item. So an erasure or a removal deletes the group's drafts, except those of the forms that the user still sees.
-import { attempt, draftIdOf, draftKeys, storeDraft } from './draft-storage.js';
+import { draftIdOf, storeDraft } from './draft-storage.js';
+import { draftKeys, loadText, storeText } from './draft-texts.js';
 import { afterDrawing } from './drawing.js';
 
 /**
@@ -8,15 +9,13 @@ import { afterDrawing } from './drawing.js';
  * @param {number | 'ended'} generation
  */
 export function eraseOldDrafts(groupId, generation) {
-  attempt(() => {
-    const mark = markOf(groupId), known = localStorage.getItem(mark);
-    if (known === String(generation)) return;
-    if (known === null) return localStorage.setItem(mark, String(generation));
-    deleteUnseen(groupId);   // or the drawing would put them back into their forms
-    afterDrawing(() => {
-      deleteUnseen(groupId);
-      attempt(() => localStorage.setItem(mark, String(generation)));
-    });
+  const mark = markOf(groupId), known = loadText(mark);
+  if (known === String(generation)) return;
+  if (known === null) return storeText(mark, String(generation));
+  deleteUnseen(groupId);   // or the drawing would put them back into their forms
+  afterDrawing(() => {
+    deleteUnseen(groupId);
+    storeText(mark, String(generation));
   });
 }
 

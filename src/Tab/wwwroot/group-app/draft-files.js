@@ -1,9 +1,11 @@
 // The files that a user has chosen in a form. They are too large for localStorage, so IndexedDB has them under the id of their draft.
+import { deleteRecord, getRecord, putRecord } from './draft-database.js';
+import { showNotKept } from './errors.js';
 
 /** @typedef {Record<string, File[]>} Files By the names of the fields. */
 
-const Database = 'hhs-draft-files';
-const Store = 'files';
+/** @type {Map<string, Files>} The files that the browser has refused to store. They last as long as the page. */
+const unstored = new Map();
 
 /**
  * @param {HTMLFormElement} form
@@ -21,49 +23,25 @@ export const signatureOf = files => [...files ?? []].map(({ name, size }) => `${
  * @param {string} id
  * @param {HTMLFormElement} form
  */
-export function storeFiles(id, form) {
+export async function storeFiles(id, form) {
   const files = Object.fromEntries(fileFieldsOf(form).map(field => [field.name, [...field.files ?? []]]));
-  return ask('readwrite', store => store.put(files, id));
+  try {
+    await putRecord(id, files);
+    unstored.delete(id);
+  } catch (failure) {
+    unstored.set(id, files);
+    showNotKept('the file that you chose', failure);
+  }
 }
 
 /**
  * @param {string} id
  * @returns {Promise<Files | undefined>}
  */
-export const loadFiles = id => ask('readonly', store => store.get(id));
+export const loadFiles = async id => unstored.get(id) ?? getRecord(id);
 
 /** @param {string} id */
-export const deleteFiles = id => ask('readwrite', store => store.delete(id));
-
-/** The browser finishes this also if the page is left at once. */
-export function deleteAllFiles() { indexedDB.deleteDatabase(Database); }
-
-/**
- * Resolves with `undefined` if the storage is blocked or full. Forms still work then.
- * @param {IDBTransactionMode} mode
- * @param {(store: IDBObjectStore) => IDBRequest} makeRequest
- */
-async function ask(mode, makeRequest) {
-  try {
-    const opening = indexedDB.open(Database);
-    opening.onupgradeneeded = () => opening.result.createObjectStore(Store);
-    const database = await resultOf(opening);
-    const request = makeRequest(database.transaction(Store, mode).objectStore(Store));
-    database.close();   // it waits for the transaction
-    return await resultOf(request);
-  } catch (failure) {
-    console.warn(failure);
-    return undefined;
-  }
-}
-
-/**
- * @param {IDBRequest} request
- * @returns {Promise<any>}
- */
-function resultOf(request) {
-  return new Promise((resolve, reject) => {
-    request.onsuccess = () => resolve(request.result);
-    request.onerror = () => reject(request.error);
-  });
+export function deleteFiles(id) {
+  unstored.delete(id);
+  return deleteRecord(id);
 }

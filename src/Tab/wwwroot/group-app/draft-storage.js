@@ -1,5 +1,7 @@
 // Stores drafts. An unsent draft outlasts its tab. A sent one stays until its write is final, so that a lost edit can return to its form.
-import { deleteAllFiles, deleteFiles } from './draft-files.js';
+import { deleteFiles } from './draft-files.js';
+import { attempt, draftKeys, loadText, storedKeys, storeText } from './draft-texts.js';
+import { showNotKept } from './errors.js';
 
 /** @import { Draft } from './drafts.js' */
 /** @import { Group } from './group.js' */
@@ -11,7 +13,7 @@ const Sent = 'sent draft ';
 // An earlier release has kept unsent drafts only for their tab.
 attempt(() => {
   for (const key of storedKeys(sessionStorage)) {
-    if (key.startsWith(`${Unsent}[`)) localStorage.setItem(key, sessionStorage[key]);
+    if (key.startsWith(`${Unsent}[`)) storeText(key, sessionStorage[key]);
     sessionStorage.removeItem(key);
   }
 });
@@ -33,7 +35,7 @@ export function draftIdOf(form) {
  * @returns {Draft | null}
  */
 export function loadDraft(id) {
-  const draft = attempt(() => JSON.parse(localStorage.getItem(id) ?? 'null'));
+  const draft = attempt(() => JSON.parse(loadText(id) ?? 'null'));
   return draft?.edits instanceof Object ? draft : null;   // an earlier release has stored another form
 }
 
@@ -44,7 +46,7 @@ export function loadDraft(id) {
 export function storeDraft(id, draft) {
   if (!id) return;
   if (hasFiles(loadDraft(id)) && !hasFiles(draft)) deleteFiles(id);
-  attempt(() => hasEntries(draft) ? localStorage.setItem(id, JSON.stringify(draft)) : localStorage.removeItem(id));
+  storeText(id, hasEntries(draft) ? JSON.stringify(draft) : null, failure => showNotKept('your text', failure));
 }
 
 /** @param {Draft | null} draft */
@@ -64,7 +66,7 @@ export const draftIdsOf = groupId => draftKeys().filter(key => key.startsWith(`$
  * @param {string} entry
  * @returns {SentDraft | null}
  */
-export const loadSentDraft = (groupId, entry) => attempt(() => JSON.parse(localStorage.getItem(`${Sent}${groupId} ${entry}`) ?? 'null'));
+export const loadSentDraft = (groupId, entry) => attempt(() => JSON.parse(loadText(`${Sent}${groupId} ${entry}`) ?? 'null'));
 
 /**
  * @param {string} entry
@@ -76,7 +78,7 @@ export function storeSentDraft(entry, sent) {
   const prefix = `${Sent}${groupId} `;
   const earlier = draftKeys().filter(key => key.startsWith(prefix)).map(key => loadSentDraft(groupId, key.slice(prefix.length)));
   const draft = continued(sent.draft, earlier.flatMap(one => one?.id === sent.id ? [one.draft] : []));
-  attempt(() => localStorage.setItem(prefix + entry, JSON.stringify({ ...sent, draft })));
+  storeText(prefix + entry, JSON.stringify({ ...sent, draft }));
 }
 
 /**
@@ -104,30 +106,5 @@ export async function dropSettledDrafts({ space }) {
   const { access, unsent, unsealed } = await space.status();   // asked after the keys, so that it counts all their writes
   if (access !== 'ended' && unsent + unsealed > 0) return;
   const lost = access === 'ended' ? [] : (await space.review()).map(({ entry }) => prefix + entry);
-  for (const key of keys.filter(one => !lost.includes(one))) localStorage.removeItem(key);
-}
-
-export function deleteDrafts() {
-  for (const key of draftKeys()) localStorage.removeItem(key);
-  attempt(deleteAllFiles);
-}
-
-export const draftKeys = () => attempt(() => storedKeys(localStorage)) ?? [];
-
-/** @param {Storage} storage */
-function storedKeys(storage) {
-  return Object.keys(storage).filter(key => key.startsWith(Unsent) || key.startsWith(Sent));
-}
-
-/**
- * The storage throws if it is blocked or full. Forms still work then.
- * @template T
- * @param {() => T} work
- */
-export function attempt(work) {
-  try {
-    return work();
-  } catch {
-    return null;
-  }
+  for (const key of keys.filter(one => !lost.includes(one))) storeText(key, null);
 }

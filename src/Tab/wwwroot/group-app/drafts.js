@@ -10,7 +10,7 @@ import { showError } from './errors.js';
 import { fieldsOf, isSame, isTyped, merge, read, typedSince, write } from './fields.js';
 import { catchUp, forgetOrigin, itemValues, noteOrigin } from './item-values.js';
 
-export { deleteDrafts, draftIdOf } from './draft-storage.js';
+export { draftIdOf } from './draft-storage.js';
 
 /** @import { Conflict } from './conflicts.js' */
 /** @import { SentDraft } from './draft-storage.js' */

@@ -4,6 +4,10 @@ import { messageOf } from './sentences.js';
 const box = /** @type {HTMLElement} */ (document.getElementById('error'));
 const [message, close] = box.children;
 
+/** @type {HTMLElement | null} It gets the focus back when the box closes. */
+let lastFocused = null;
+
+box.addEventListener('focusin', ({ relatedTarget }) => { lastFocused = /** @type {HTMLElement | null} */ (relatedTarget); });
 close.addEventListener('click', hideError);
 addEventListener('hashchange', hideError);
 addEventListener('keydown', event => {
@@ -17,7 +21,17 @@ export function showError(failure) {
   message.textContent = messageOf(failure);
 }
 
+/**
+ * @param {string} subject The part of a draft that the browser has refused to store.
+ * @param {unknown} failure
+ */
+export function showNotKept(subject, failure) {
+  const isFull = failure instanceof DOMException && failure.name === 'QuotaExceededError';
+  showError(`This browser ${isFull ? 'has no room to' : 'cannot'} keep ${subject} for later. Send it before you close this page.`);
+}
+
 export function hideError() {
+  if (box.contains(document.activeElement)) lastFocused?.focus();
   box.hidden = true;
 }
 

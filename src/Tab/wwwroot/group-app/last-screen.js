@@ -2,6 +2,7 @@
 import { storedScreen } from '../hhs.js';
 import { patch } from './dom.js';
 import { eraseOldDrafts } from './draft-erasure.js';
+import { recoverTexts } from './draft-texts.js';
 import { restoreDrafts } from './drafts.js';
 import { afterDrawing } from './drawing.js';
 import { outlineOf } from './outline.js';
@@ -51,7 +52,7 @@ export async function drawAndStore(group, app, draw) {
  */
 export async function showLastScreen(app, groupId) {
   const read = async () => groupId === null ? null : readPage(storedScreen, placeOf(app, groupId));
-  const first = await read();
+  const [first] = await Promise.all([read(), recoverTexts()]);
   if (!first && root.hasAttribute('inert')) root.querySelector('main')?.replaceChildren();   // the loader's screen has just been erased
   root.removeAttribute('inert');
   if (!first) return undefined;

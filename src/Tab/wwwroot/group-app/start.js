@@ -1,7 +1,7 @@
 // Opens the store and the group, and draws the page again after each change.
 import { open } from '../hhs.js';
 import { nameThisDevice } from './devices.js';
-import { deleteDrafts } from './drafts.js';
+import { deleteDrafts } from './draft-texts.js';
 import { redraw, show } from './drawing.js';
 import { showError, showStartStatus } from './errors.js';
 import { Group } from './group.js';

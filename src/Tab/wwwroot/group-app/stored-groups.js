@@ -1,3 +1,4 @@
+import { attempt } from './draft-texts.js';
 import { isOldFormat } from './upgrade.js';
 
 /** @import { Group, Hhs } from '../hhs.js' */
@@ -56,7 +57,7 @@ export class StoredGroups {
 
   /** @param {Group} group */
   remember(group) {
-    for (const storage of [sessionStorage, localStorage]) storage.setItem(this.name, group.id);
+    for (const storage of [sessionStorage, localStorage]) attempt(() => storage.setItem(this.name, group.id));
   }
 
   /** A name for a new group. */
