@@ -1,4 +1,5 @@
 // Builds elements, and updates the page with them. A string always becomes text, never HTML.
+import { keepingFocus } from './focus.js';
 import { messageOf } from './sentences.js';
 
 /** @typedef {import('../group-app.js').Child} Child */
@@ -61,19 +62,11 @@ export function text(written) {
 /**
  * Makes the children of `shown` equal to those of `wanted`. Elements are reused, so a form keeps its text when others write.
  * The children of an element with `data-kept` stay as they are. A wanted element with `data-unchanged` only marks the shown one as `data-stale`.
- * If the focused control is removed, the nearest remaining ancestor gets the focus, so the keyboard keeps its place.
  * @param {HTMLElement} shown
  * @param {HTMLElement} wanted
  */
 export function patch(shown, wanted) {
-  const focusPath = [];
-  for (let at = document.activeElement; at instanceof HTMLElement && shown.contains(at); at = at.parentElement) focusPath.push(at);
-  patchChildren(shown, wanted);
-  for (const element of focusPath) {
-    if (element.tabIndex < 0) element.tabIndex = -1;   // a container takes the focus only with this attribute
-    if (element !== document.activeElement) focusInPlace(element);
-    if (element === document.activeElement) return;
-  }
+  keepingFocus(shown, () => patchChildren(shown, wanted));
 }
 
 /**
@@ -103,16 +96,6 @@ function showValue(element, value) {
   if (!(element instanceof HTMLSelectElement)) return;
   const chosen = [value].flat().map(String);
   for (const option of element.options) option.defaultSelected = chosen.includes(option.value);
-}
-
-/**
- * Chrome for Android lacks the option `preventScroll`.
- * @param {HTMLElement} element
- */
-function focusInPlace(element) {
-  const [left, top] = [scrollX, scrollY];
-  element.focus();
-  scrollTo({ left, top, behavior: 'instant' });
 }
 
 /** @type {(child: Child) => Child} */

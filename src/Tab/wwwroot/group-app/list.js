@@ -1,8 +1,9 @@
 // A map's items in pages, with a search and marks for new ones. Other members wrote them, so one item's failure must not hide the rest.
 import { button, folded } from './controls.js';
 import { h } from './dom.js';
-import { redraw } from './drawing.js';
+import { afterDrawing, redraw } from './drawing.js';
 import { farElements, unchanged } from './far-items.js';
+import { takesFocus } from './focus.js';
 import { chooseItems, keysInUse } from './list-items.js';
 import { ClockToleranceMs, newItems } from './news.js';
 import { withoutIds } from './sentences.js';
@@ -50,7 +51,7 @@ export async function list(group, map, query, draw, emptyText, id = JSON.stringi
     query.search && searchField(id),
     page.length === 0 && h('p.empty', { role: 'status' }, 'Nothing was found.'),
     ...[...above, ...byName(page, query)].map(drawEntry),
-    hasMore && button('Show more', () => lengths.set(id, length + pageSize)),
+    hasMore && button('Show more', () => extend(id, length + pageSize)),
     ...below.map(drawEntry),
   ];
   return (await Promise.all(elements)).filter(element => element instanceof HTMLElement);
@@ -102,6 +103,20 @@ async function drawItem(group, map, key, item, draw) {
       h('small', {}, 'This item cannot be shown.'),
       folded('Its contents', h('pre', {}, withoutIds(JSON.stringify(item))), removal));
   }
+}
+
+/**
+ * The keyboard goes on at the first further item, and not below the last.
+ * @param {string} id
+ * @param {number} length
+ */
+function extend(id, length) {
+  lengths.set(id, length);
+  const last = document.querySelector(':focus-visible')?.previousElementSibling;
+  afterDrawing(() => {
+    const next = last?.nextElementSibling;
+    if (next instanceof HTMLElement && takesFocus(next)) next.scrollIntoView({ block: 'nearest' });
+  });
 }
 
 /**

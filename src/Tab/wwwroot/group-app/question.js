@@ -7,7 +7,7 @@ import { h } from './dom.js';
 /** @import { App } from './start.js' */
 /** @typedef {(group: Group, person: string, app: App) => Child} Question */
 
-/** @type {{ question: Question, person: string } | null} */
+/** @type {{ question: Question, person: string, opener: Element | null } | null} */
 let open = null;
 
 /** The button that opens a question may be far below its card. */
@@ -25,7 +25,7 @@ addEventListener('hashchange', closeQuestion);
  * @param {string} person
  */
 export function ask(question, person) {
-  open = { question, person };
+  open = { question, person, opener: document.activeElement };
   revealer.observe(document.body, { childList: true, subtree: true });
 }
 
@@ -46,4 +46,9 @@ export const openQuestion = (group, app) => open?.question(group, open.person, a
  * @param {...Child} children
  */
 export const questionCard = (title, refusal, ...children) =>
-  h('article.question', { 'data-key': title, tabindex: -1 }, h('h2', {}, title), ...children, button(refusal, closeQuestion));
+  h('article.question', { 'data-key': title, tabindex: -1 }, h('h2', {}, title), ...children, button(refusal, refuse));
+
+function refuse() {
+  if (open?.opener instanceof HTMLElement) open.opener.focus();
+  closeQuestion();
+}
