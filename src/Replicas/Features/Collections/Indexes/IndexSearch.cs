@@ -13,6 +13,7 @@ internal sealed class IndexSearch
     private readonly List<ItemCondition> _bounds = [];
     private readonly ItemCondition? _list;
     private readonly ItemCondition[] _others;
+    private readonly TextSieve? _sieve;
     private readonly int _wanted;
     private readonly SortKey _scratch = new();
     private IndexRow? _last;   // The last row of the result so far. It is set once the result has enough rows.
@@ -31,6 +32,7 @@ internal sealed class IndexSearch
             else others.Add(condition);
         }
         _others = [.. others];
+        _sieve = TextSieve.For(_others);
         // Sort the conditions, so that the same conditions in another order use the same index.
         _equal.Sort(static (a, b) => string.CompareOrdinal(a.Field.Id, b.Field.Id));
         var columns = _equal.ConvertAll(static condition => new ItemOrder(condition.Field));
@@ -76,6 +78,7 @@ internal sealed class IndexSearch
         for (long position = start; position < end; position = rows.Next(position))
         {
             var row = rows[position];
+            if (_sieve?.MayBeIn(row.Text) == false) continue;
             if (IsMerged) row = new(IsInOrder ? row.Sort[equal.Length..] : [], row.Key, row.Text);
             if (!IsInOrder && !_query.Follows(row)) continue;
             if (_last is not null && IndexRow.Compare(row, _last) > 0)

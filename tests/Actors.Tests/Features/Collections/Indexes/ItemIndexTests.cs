@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
@@ -49,6 +50,22 @@ public sealed class ItemIndexTests : TwoNodes
 
         async Task<string> KeysAsync(ItemQuery query) =>
             string.Concat((await record.Object.AskAsync<FoundItems>(new QueryMessages.Find(query))).Items.Select(item => item.Key));
+    }
+
+    [Theory]
+    [InlineData("Who mends BICYCLES?", "bicycles", true)]
+    [InlineData("aaab", "AAB", true)]
+    [InlineData("Ο δρόμος", "ΔΡΌΜΟΣ", true)]
+    [InlineData("😀 自転車", "転車", true)]
+    [InlineData("Say \"yes\"\nnow 😀", "y \"YES\"\nnow 😀", true)]
+    [InlineData("A text that is longer than the bits of a mask", "text that is longer than the bits of a", true)]
+    [InlineData("Who mends bicycles?", "bicycled", false)]
+    [InlineData("Велосипед", "велик", false)]
+    public void A_search_skips_only_items_that_lack_its_text(string text, string searched, bool isKept)
+    {
+        var sieve = TextSieve.For([ItemCondition.Of(new(["text"]), ItemTest.ContainsIgnoringCase, searched)])!;
+
+        Assert.Equal(isKept, sieve.MayBeIn(JsonText.Write(Literal.Map.Of(("text", text)))));
     }
 
     [Fact(Timeout = Hang.Test)]
