@@ -20,6 +20,7 @@ internal sealed class GroupMachine : IGroupMachine
         _group = RunningGroup.TryOpen(host, shown, out _invalid);
         Context?.View.FindOwnVerdict = Context.Replica.Parts.Dropper.Verdicts.Find;
         Context?.View.Marks = new(Context.Replica.Parts.Logs.Diary);
+        Context?.View.Submissions = new(Context.Replica.Parts.Logs.Diary);
     }
 
     /// <summary>The parts of the group, for the checks of a simulation. Null if the group is invalid.</summary>

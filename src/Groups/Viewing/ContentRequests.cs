@@ -75,6 +75,7 @@ internal sealed class ContentRequests
 
     private object Write(IReadOnlyList<IObjectCommand> commands, Byline? by)
     {
+        if (by?.Submission is { } repeated && IsWritten(repeated)) return new ObjectProtocol.Refused(Submissions.Written);
         List<ContentHash> written = [];
         ObjectProtocol.Refused? refusal;
         try
@@ -85,11 +86,15 @@ internal sealed class ContentRequests
         {
             refusal = refused;
         }
+        if (by?.Submission is { } submission && refusal is null) _view.Submissions?.Add(submission);
         return new LocalObject.WriteResult(written, written.LastOrDefault(), refusal).ToResponse(by);
     }
 
+    private bool IsWritten(Submission submission) => _view.Submissions?.HasOtherAttempt(submission) == true;
+
     private object Answer(ObjectProtocol.Ask ask)
     {
+        if (ask.Query is Submission submission) return new ObjectProtocol.Answered(IsWritten(submission));
         if (!_view.IsReady) return AnswerWithoutItems(ask.Query);
         if (ask.Query is HistoryMessages.GetChanges) return new ObjectProtocol.Refused(NoHistory);
         var now = _view.Show();

@@ -86,6 +86,9 @@ internal sealed class GroupView(ContentHash groupId, IRandomSource random, Shown
     /// <summary>Null if the view has no store.</summary>
     public EditMarks? Marks { get; set; }
 
+    /// <summary>Null in a view without a store.</summary>
+    public Submissions? Submissions { get; set; }
+
     public TextUndoList TextUndo { get; } = new();
 
     /// <summary>The last write, if an editor has made it and nothing has changed since.</summary>

@@ -29,8 +29,13 @@ internal sealed class CallArguments(LoopPeer peer, Literal.Map arguments)
         if (Flag("private")) handle = handle.RequirePrivate();
         if (Has("path")) foreach (string child in Texts("path")) handle = await handle.NestedAsync(ParseId(child)).ConfigureAwait(false);
         if (TextOrNull("groupText")?.Split('/', 3) is [var owner, var field, var key]) return handle.Through(new GroupTextMessages.View(owner, key, field));
-        return TextOrNull("groupMap") is { } map ? handle.Through(new GroupMapMessages.View(map)) : handle;
+        if (TextOrNull("groupMap") is { } map) handle = handle.Through(new GroupMapMessages.View(map));
+        return Has("submission") ? handle.For(Submission) : handle;
     }
+
+    /// <summary>The idempotency key in the argument <c>submission</c>.</summary>
+    public Submission Submission =>
+        Texts("submission") is [var id, var attempt] ? new(id, attempt) : throw InvalidArgument("submission", "is to be an id and an attempt");
 
     /// <summary>Returns the name that pages use for a data type, or the id of the type if it has no name.</summary>
     /// <remarks>The result is empty for a private object that this device cannot read, because only members know its type.</remarks>

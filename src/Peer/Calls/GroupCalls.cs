@@ -15,6 +15,7 @@ internal static class GroupCalls
         Idempotent("group.readFinal", SpaceCalls.ReadFinalMapsAsync),
         Idempotent("group.status", async call => StatusToJson(await (await GetGroupAsync(call).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false))),
         Idempotent("group.roster", RosterAsync),
+        Idempotent("group.isSubmitted", async call => await call.AskAsync<bool>(call.Submission).ConfigureAwait(false)),
         Once("group.setRight", SetRightAsync),
         Once("group.remove", RemoveAsync),
         Idempotent("group.forget", ForgetAsync),

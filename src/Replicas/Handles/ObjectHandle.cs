@@ -116,6 +116,13 @@ public sealed class ObjectHandle
     /// <summary>The view that was passed to <see cref="Through"/>; null for a handle of a whole object.</summary>
     internal IObjectView? View { get; private init; }
 
+    /// <summary>Returns another handle to this group, whose writes have an idempotency key.</summary>
+    internal ObjectHandle For(Submission submission) =>
+        new(_host, Id) { TypeId = TypeId, ExpectedTypeId = ExpectedTypeId, View = View, Submission = submission };
+
+    /// <summary>The key that was passed to <see cref="For"/>, or null.</summary>
+    internal Submission? Submission { get; private init; }
+
     /// <summary>
     /// Returns a handle that shows the root object as its remaining members see it, for use on a device that was removed as a member.
     /// The handle hides the changes that this device wrote before it learned of its removal, because the members ignore those changes.

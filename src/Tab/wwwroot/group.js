@@ -1,6 +1,6 @@
 // Groups: encrypted maps with rules, whose sealer makes writes final. The peer's side is GroupCalls.cs and GroupRuleCalls.cs. Types: group.d.ts.
 
-import { copyOf, HhsError } from './link.js';
+import { copyOf, HhsError, newStamp } from './link.js';
 import { ReplicatedMap, versionProperty } from './map.js';
 import { ReplicatedText, Space, transactionArguments } from './objects.js';
 import { pushOf } from './push.js';
@@ -18,11 +18,11 @@ export class Group {
 
   /**
    * @param {import('./link.js').Link} link
-   * @param {{ id: string, name: string | null, me: string }} told
+   * @param {{ id: string, name: string | null, me: string, submission?: string[] }} told
    */
-  constructor(link, { id, name, me }) {
+  constructor(link, { id, name, me, submission }) {
     this.#link = link;
-    this.#space = new GroupSpace(link, /** @type {any} */ ({ id, name, type: 'group' }));
+    this.#space = new GroupSpace(link, /** @type {any} */ ({ id, name, type: 'group', submission }));
     this.id = id;
     this.name = name ?? null;
     this.type = 'group';
@@ -185,6 +185,17 @@ export class Group {
   async successors() { return (await this.#space.status()).movedTo; }
 
   drop() { return this.#space.drop(); }
+
+  // The package sends a stored form exactly once by the next two members. The peer's side is Submissions.cs.
+
+  /**
+   * The same group for one attempt to send a form. Its writes are refused once another attempt with that id has written.
+   * @param {string} id
+   */
+  attempt(id) { return new Group(this.#link, { id: this.id, name: this.name, me: this.me, submission: [id, newStamp()] }); }
+
+  /** @returns {Promise<boolean>} Whether another attempt has written. */
+  isSubmitted() { return this.#space.ask('group.isSubmitted'); }
 
   // The hooks follow a group by the next two members, as they do any object.
 

@@ -16,10 +16,11 @@ export class ReplicatedObject {
   #finding = null;
   #reads = { begun: 0, answered: 0 };   // calls of all(), by number
 
-  constructor(link, { id, type, name, private: isPrivate, find, isOfServer = false, groupText }, path = []) {
+  constructor(link, { id, type, name, private: isPrivate, find, isOfServer = false, groupText, submission }, path = []) {
     [this.#link, this.#find, this.#store] = [link, find, link.identity?.keyId];
     this.#about = { id, ...(path.length > 0 && { path }), ...(isPrivate && { private: true }), ...(isOfServer && { isOfServer }) };
     if (groupText) this.#about.groupText = groupText;
+    if (submission) this.#about.submission = submission;
     this.id = path.at(-1) ?? id;
     this.type = type;
     this.name = name ?? null;

@@ -121,7 +121,7 @@ public sealed class DraftTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await bob.UntilAsync("async () => !(await indexedDB.databases()).some(({ name }) => name === 'hhs-draft-files')");
     }
 
-    private static async Task ChoosePhotoAsync(Neighbour member)
+    internal static async Task ChoosePhotoAsync(Neighbour member)
     {
         await member.Page.EvaluateFunctionAsync("""
             hex => {

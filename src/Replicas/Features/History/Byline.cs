@@ -9,4 +9,7 @@ internal sealed record Byline(string? Name = null, string? Mark = null)
     /// An optional text at the start of each entry's nonce, by which the writer can find the entry again. See <see cref="Hhs.Model.Stamp.Prefix"/>.
     /// </summary>
     public string? Prefix { get; init; }
+
+    /// <summary>The idempotency key of a write to a group's items, if it has one.</summary>
+    public Submission? Submission { get; init; }
 }

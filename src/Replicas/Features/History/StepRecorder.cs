@@ -10,6 +10,7 @@ internal static class StepRecorder
     /// <summary>Sends a write. Inside an undo step, also records its entries, even if the write fails halfway.</summary>
     public static Task<ObjectProtocol.Applied> SendWriteAsync(ObjectHandle handle, object message, CancellationToken cancel)
     {
+        if (handle.Submission is { } submission) message = WithByline(message, by => by with { Submission = submission });
         if (cancel.IsCancellationRequested || ActiveUndoStep.Enter() is not { } step)
             return handle.SendAsync<ObjectProtocol.Applied>(message, cancel);
         // Cancellation ends only the caller's wait. The write itself continues, so that the undo step still records the entries that it wrote.
@@ -28,15 +29,10 @@ internal static class StepRecorder
 
     private static async Task<ObjectProtocol.Applied> SendInStepAsync(ObjectHandle handle, object message, ActiveUndoStep step)
     {
-        Byline WithWriterName(Byline? by) => (by ?? new()) with { Name = by?.Name ?? step.Name };
         try
         {
-            var applied = await handle.SendAsync<ObjectProtocol.Applied>(message switch
-            {
-                ObjectProtocol.Apply one => one with { By = WithWriterName(one.By) },
-                ObjectProtocol.ApplyAll all => all with { By = WithWriterName(all.By) },
-                _ => message,
-            }).ConfigureAwait(false);
+            var named = WithByline(message, by => by with { Name = by.Name ?? step.Name });
+            var applied = await handle.SendAsync<ObjectProtocol.Applied>(named).ConfigureAwait(false);
             step.Add(handle.Host, handle.Root, applied.Entries);
             return applied;
         }
@@ -50,4 +46,11 @@ internal static class StepRecorder
             step.Leave();
         }
     }
+
+    private static object WithByline(object message, Func<Byline, Byline> change) => message switch
+    {
+        ObjectProtocol.Apply one => one with { By = change(one.By ?? new()) },
+        ObjectProtocol.ApplyAll all => all with { By = change(all.By ?? new()) },
+        _ => message,
+    };
 }

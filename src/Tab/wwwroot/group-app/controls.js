@@ -18,6 +18,8 @@ const RowsMax = 14;
 /** The tag of a button whose work cannot be undone. */
 export const Danger = 'button.quiet.danger';
 
+/** @type {WeakMap<Element, (values: Record<string, any>) => unknown>} The work of each form, as it was drawn. */
+const works = new WeakMap();
 let copied = '';
 
 /**
@@ -48,7 +50,7 @@ export const dangerButton = (label, work, question = `${label}? This cannot be u
  *   Texts are trimmed, and the type `number` gives a number. A checkbox gives a boolean, but those with values give an array.
  * @param {...Child} fields
  */
-export function form(label, work, ...fields) {
+export async function form(label, work, ...fields) {
   /** @param {Event} event */
   function onsubmit(event) {
     event.preventDefault();
@@ -60,7 +62,19 @@ export function form(label, work, ...fields) {
   const oninput = (/** @type {Event} */ event) => saveDraft(/** @type {HTMLInputElement} */ (event.target));
   const submit = h('button', { onclick: isFirstClick }, label);   // a handler that returns false cancels the click
   const conflicts = h('div.conflicts', { 'data-kept': '', 'data-unstored': '' });
-  return h('form', { onsubmit, oninput, 'data-key': label }, ...fields, conflicts, submit);
+  const drawn = await h('form', { onsubmit, oninput, 'data-key': label }, ...fields, conflicts, submit);
+  works.set(drawn, work);
+  return drawn;
+}
+
+/**
+ * Does the work of a form that is not in the page.
+ * @param {HTMLFormElement} element
+ */
+export function runWork(element) {
+  const work = works.get(element);
+  if (!work) throw new Error('This form can be sent only from its screen.');
+  return work(valuesOf(element));
 }
 
 /**
@@ -145,7 +159,7 @@ function rowsFor(text) {
 }
 
 /** @param {HTMLFormElement} form */
-function valuesOf(form) {
+export function valuesOf(form) {
   const data = new FormData(form);
   const inputs = /** @type {NodeListOf<HTMLInputElement>} */ (form.querySelectorAll('[name]'));
   return Object.fromEntries([...inputs].map(input => [input.name, valueOf(input, data)]));
@@ -169,7 +183,7 @@ function valueOf(input, data) {
 }
 
 /** @param {HTMLDetailsElement | null} details */
-function fold(details) {
+export function fold(details) {
   if (!details) return;
   if (details.contains(document.activeElement)) details.querySelector('summary')?.focus();
   details.open = false;

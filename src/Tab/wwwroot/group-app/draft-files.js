@@ -19,12 +19,27 @@ export const fileFieldsOf = form => [.../** @type {NodeListOf<HTMLInputElement>}
  */
 export const signatureOf = files => [...files ?? []].map(({ name, size }) => `${size} ${name}`).join();
 
+/** @type {(form: HTMLFormElement) => Files} Without the empty fields. */
+export const filesOf = form => Object.fromEntries(fileFieldsOf(form).filter(({ value }) => value).map(({ name, files }) => [name, [...files ?? []]]));
+
+/** @param {HTMLFormElement} form */
+export const signaturesOf = form => Object.fromEntries(Object.entries(filesOf(form)).map(([name, files]) => [name, signatureOf(files)]));
+
+/**
+ * @param {HTMLInputElement} field
+ * @param {File[]} files
+ */
+export function setFiles(field, files) {
+  const choice = new DataTransfer();
+  for (const file of files) choice.items.add(file);
+  field.files = choice.files;
+}
+
 /**
  * @param {string} id
- * @param {HTMLFormElement} form
+ * @param {Files} files
  */
-export async function storeFiles(id, form) {
-  const files = Object.fromEntries(fileFieldsOf(form).map(field => [field.name, [...field.files ?? []]]));
+export async function storeFiles(id, files) {
   try {
     await putRecord(id, files);
     unstored.delete(id);

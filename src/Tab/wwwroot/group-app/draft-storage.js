@@ -52,8 +52,8 @@ export function storeDraft(id, draft) {
 /** @param {Draft | null} draft */
 export const hasEntries = draft => Object.keys(draft?.edits ?? {}).length > 0 || hasFiles(draft);
 
-/** @param {Draft | null} draft */
-const hasFiles = draft => Object.keys(draft?.files ?? {}).length > 0;
+/** @param {Pick<Draft, 'files'> | null} draft */
+export const hasFiles = draft => Object.keys(draft?.files ?? {}).length > 0;
 
 /**
  * The ids of a group's unsent drafts.

@@ -3,14 +3,12 @@
 // If they conflict, the form saves nothing until she has chosen. A draft outlasts its screen and its tab, and all tabs show the same.
 import { showConflicts } from './conflicts.js';
 import { listItemsAround, patch } from './dom.js';
-import { fileFieldsOf, loadFiles, signatureOf, storeFiles } from './draft-files.js';
-import { draftIdOf, hasEntries, loadDraft, storeDraft, storeSentDraft } from './draft-storage.js';
+import { fileFieldsOf, filesOf, loadFiles, setFiles, signatureOf, signaturesOf, storeFiles } from './draft-files.js';
+import { draftIdOf, hasEntries, hasFiles, loadDraft, storeDraft, storeSentDraft } from './draft-storage.js';
 import { endDrawing, JustChanged, runForm } from './edits.js';
 import { showError } from './errors.js';
 import { fieldsOf, isSame, isTyped, merge, read, typedSince, write } from './fields.js';
 import { catchUp, forgetOrigin, itemValues, noteOrigin } from './item-values.js';
-
-export { draftIdOf } from './draft-storage.js';
 
 /** @import { Conflict } from './conflicts.js' */
 /** @import { SentDraft } from './draft-storage.js' */
@@ -50,9 +48,9 @@ export async function saveDraft({ form, type }) {
   if (!form) return;
   const id = draftIdOf(form), draft = noteEdits(form);
   draft.inputs++;
-  if (type === 'file') draft.files = Object.fromEntries(fileFieldsOf(form).filter(({ value }) => value).map(({ name, files }) => [name, signatureOf(files)]));
+  if (type === 'file') draft.files = signaturesOf(form);
   store(form, draft);
-  if (id && type === 'file' && Object.keys(draft.files ?? {}).length > 0) await storeFiles(id, form);
+  if (id && type === 'file' && hasFiles(draft)) await storeFiles(id, filesOf(form));
   if (id) otherTabs.postMessage({ id, draft: drafts.get(form) });
 }
 
@@ -129,26 +127,51 @@ export async function sendDraft(form, readValues, work) {
 }
 
 /**
+ * Empties a form.
+ * @param {HTMLFormElement} form
+ * @param {(draft: Draft) => void} keep Gets the entries before they are deleted.
+ */
+export function takeDraft(form, keep) {
+  const id = draftIdOf(form), rest = emptyDraft();
+  keep(noteEdits(form));
+  form.reset();
+  drafts.set(form, rest);
+  store(form, rest);
+  otherTabs.postMessage({ id, draft: rest });
+}
+
+/**
  * Puts a lost edit back into its form, where it merges with the winner's.
  * @param {string} entry
  * @param {SentDraft} sent
  */
 export function reopenDraft(entry, { id, hash, draft }) {
-  if (hasEntries(loadDraft(id)) && !confirm('The form has entries that you have not saved. Replace them?')) return;
   const edits = Object.fromEntries(Object.entries(draft.edits).map(([name, { base, value }]) => [name, { base, value }]));
-  const reopened = { edits, text: draft.text, items: draft.items, inputs: 0, isEditor: true, lostEntry: entry };
-  storeDraft(id, reopened);
+  return putBack({ id, hash, draft: { edits, text: draft.text, items: draft.items, inputs: 0, isEditor: true, lostEntry: entry } });
+}
+
+/**
+ * Shows a draft in its form, on its screen.
+ * @param {SentDraft} sent
+ * @param {import('./draft-files.js').Files} [files]
+ * @returns {Promise<boolean>} False if the user keeps the form's present entries.
+ */
+export async function putBack({ id, hash, draft }, files = {}) {
+  if (hasEntries(loadDraft(id)) && !confirm('The form has entries that you have not saved. Replace them?')) return false;
+  if (hasFiles(draft)) await storeFiles(id, files);
+  storeDraft(id, draft);
   const forms = formsWith(id);
-  if (forms.length === 1) show(forms[0], reopened);
+  if (forms.length === 1) show(forms[0], draft);
   reopenedId = id;
   if (location.hash !== hash) location.hash = hash;
+  return true;
 }
 
 /** @returns {Draft} */
 const emptyDraft = () => ({ edits: {}, inputs: 0 });
 
 /** @param {string} id */
-const formsWith = id => id ? [...document.forms].filter(form => draftIdOf(form) === id) : [];
+export const formsWith = id => id ? [...document.forms].filter(form => draftIdOf(form) === id) : [];
 
 /** The forms of a list's items far from the screen have not changed. */
 const drawnForms = () => [...document.forms].filter(form => !form.closest('[data-stale]'));
@@ -192,9 +215,7 @@ async function showFiles(form, field) {
   if (signatureOf(field.files) === signature) return;
   const files = signature ? (await loadFiles(draftIdOf(form)))?.[field.name] ?? [] : [];
   if (wanted() !== signature) return;
-  const choice = new DataTransfer();
-  for (const file of files) choice.items.add(file);
-  field.files = choice.files;
+  setFiles(field, files);
   if (signatureOf(files) === signature) return;
   showError('This browser has not kept the file that you chose. Choose it again.');
   saveDraft(field);

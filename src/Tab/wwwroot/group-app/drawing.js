@@ -13,7 +13,7 @@ let drawing = Promise.resolve();
 let isRequested = false;
 let isUserWaiting = false;
 let skipped = 0;
-/** @type {(() => Promise<void> | void)[]} */
+/** @type {(() => unknown)[]} */
 const afterNext = [];
 
 /** @param {() => Promise<HTMLElement>} next Returns an element whose children are the whole page. */
@@ -23,7 +23,7 @@ export function show(next) {
   redraw();
 }
 
-/** @param {() => Promise<void> | void} work Runs once, when the next drawing is in the page. The drawing after that waits for its promise. */
+/** @param {() => unknown} work Runs once, when the next drawing is in the page. */
 export function afterDrawing(work) {
   afterNext.push(work);
 }
@@ -47,8 +47,5 @@ async function draw() {
   }
   skipped = 0;
   patchPage(root, wanted);
-  const results = afterNext.splice(0).map(work => work());
-  if (!results.some(Boolean)) return;
-  await Promise.all(results);
-  isUserWaiting = true;
+  for (const work of afterNext.splice(0)) work();
 }

@@ -39,6 +39,8 @@ export class Group {
   canSend = false;
   /** The number of changes that are only on this device. */
   unsent = 0;
+  /** @type {[map: string, key: string][] | null} In a drawing outside the page, lists have only these items. */
+  onlyItems = null;
   /** @type {ReturnType<typeof displayNames>} */
   #names = new Map();
   /** @type {{ review?: ReturnType<LibraryGroup['review']>, final?: Promise<Record<string, Record<string, unknown>>> }} Read at most once for a drawing. */
@@ -76,6 +78,18 @@ export class Group {
     this.#cache = {};
     this.#names = displayNames(this);
     this.members.sort((one, other) => this.nameOf(one.person).localeCompare(this.nameOf(other.person)));
+  }
+
+  /**
+   * A copy for one attempt to send a stored form. See sending.js.
+   * @param {string} id
+   * @param {[map: string, key: string][]} items The items of lists around the form.
+   */
+  forAttempt(id, items) {
+    const space = /** @type {any} */ (this.space).attempt(id);
+    const copy = Object.assign(new Group(this.stored, space), this, { space, onlyItems: items });
+    copy.#names = this.#names;
+    return copy;
   }
 
   /**

@@ -6,8 +6,8 @@ import { recoverTexts } from './draft-texts.js';
 import { restoreDrafts } from './drafts.js';
 import { afterDrawing } from './drawing.js';
 import { outlineOf } from './outline.js';
-import { keyOf, readPage, rememberPlace } from './stored-page.js';
-import { WaitingForms } from './waiting-forms.js';
+import { hashOf, keyOf, readPage, rememberPlace } from './stored-page.js';
+import { acceptForms, showUnsent } from './waiting-forms.js';
 
 /** @import { Group } from './group.js' */
 /** @import { App } from './start.js' */
@@ -48,42 +48,28 @@ export async function drawAndStore(group, app, draw) {
  * Shows the stored screen of the address, and follows the address until the first drawing.
  * @param {App} app
  * @param {string | null} groupId
- * @returns {Promise<{ whenReplaced: Promise<void> } | undefined>} The promise resolves when the live page shows, with the results of the waiting forms.
+ * @returns {Promise<{ whenReplaced: Promise<void> } | undefined>} The promise resolves when the live page shows.
  */
 export async function showLastScreen(app, groupId) {
   const read = async () => groupId === null ? null : readPage(storedScreen, placeOf(app, groupId));
   const [first] = await Promise.all([read(), recoverTexts()]);
   if (!first && root.hasAttribute('inert')) root.querySelector('main')?.replaceChildren();   // the loader's screen has just been erased
   root.removeAttribute('inert');
-  if (!first) return undefined;
-  const live = new AbortController(), waiting = new WaitingForms(root, live.signal);
-  let shownAddress = location.href, nextAddress = '';
+  if (!first || groupId === null) return undefined;
+  const live = new AbortController();
 
-  async function followAddress() {
-    if (waiting.hasAny) {
-      // The waiting form needs its own screen.
-      nextAddress = location.href;
-      return history.replaceState(null, '', shownAddress);
-    }
+  const followAddress = async () => {
     const address = location.href, page = await read();
     if (live.signal.aborted || address !== location.href) return;
-    if (waiting.hasAny) return followAddress();
-    shownAddress = address;
-    if (page) display(page);
+    if (page) display(page, groupId);
     else root.querySelector('main')?.replaceChildren();
-  }
+  };
 
-  display(first);
+  acceptForms(root, groupId, live.signal);
+  display(first, groupId);
   addEventListener('hashchange', followAddress, { signal: live.signal });
   /** @type {Promise<void>} */
-  const whenReplaced = new Promise(resolve => afterDrawing(() => {
-    live.abort();
-    const isSent = waiting.send();
-    if (isSent && nextAddress) location.replace(nextAddress);   // another screen would hide the error
-    if (!isSent || !waiting.hasAny) return resolve();
-    afterDrawing(resolve);
-    return waiting.whenDone();
-  }));
+  const whenReplaced = new Promise(resolve => afterDrawing(() => resolve(live.abort())));
   return { whenReplaced };
 }
 
@@ -91,12 +77,16 @@ export async function showLastScreen(app, groupId) {
  * @param {App} app
  * @param {string} group
  */
-const placeOf = (app, group) => ({ store: app.name, group, firstTab: `#${encodeURIComponent(Object.keys(app.screens)[0]?.toLowerCase())}` });
+const placeOf = (app, group) => ({ store: app.name, group, firstTab: hashOf(Object.keys(app.screens)[0] ?? '') });
 
-/** @param {HTMLElement} page */
-function display(page) {
+/**
+ * @param {HTMLElement} page
+ * @param {string} groupId
+ */
+function display(page, groupId) {
   patch(root, page);
   restoreDrafts();
+  showUnsent(groupId);
 }
 
 /**

@@ -17,13 +17,17 @@ const results = new Map();
 /**
  * @param {Group} group
  * @param {string} map
- * @param {ListQuery} query
+ * @param {ListQuery} listQuery
  * @param {number} length
  * @param {string} words The text to search for, if any.
  * @returns {Promise<Choice>}
  */
 export async function chooseItems(group, map, { search, replies, ...query }, length, words) {
   const where = replies && !words ? { ...query.where, [replies]: null } : query.where;
+  if (group.onlyItems) {
+    const page = (await read(group, map, keysIn(map, group.onlyItems))).filter(([, item]) => item && matches(item, where));
+    return { above: [], page, below: [], hasMore: false };
+  }
   const filters = search && words ? search.map(property => ({ ...where, [property]: { $contains: words } })) : [where];
   const lists = await Promise.all(filters.map(filter => group.map(map).find({ ...query, where: filter, take: length + 1 })));
   const found = lists.length === 1 ? [...lists[0]] : sorted([...new Map(lists.flatMap(items => [...items]))], query);

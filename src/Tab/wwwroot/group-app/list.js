@@ -31,7 +31,7 @@ addEventListener('hashchange', () => lengths.clear());
 export async function list(group, map, query, draw, emptyText, id = JSON.stringify([map, query])) {
   const pageSize = query.take ?? PageSize;
   const length = lengths.get(id) ?? pageSize;
-  const words = query.search ? searchedText(id) : '';
+  const words = query.search && !group.onlyItems ? searchedText(id) : '';
   const { above, page, below, hasMore } = await chooseItems(group, map, query, length, words);
   if (page.length === 0 && !words) return emptyText ? [await h('p.empty', {}, emptyText)] : [];
 

@@ -20,7 +20,7 @@ const Invitation = /hhs(:|%3A)[\w-]{20}|#(join|found)=/i;
 export function outlineOf(node) {
   if (node instanceof Text) return Invitation.test(node.data) ? [] : [node.data];
   if (!(node instanceof HTMLElement) || !Tags.has(node.localName) || node.matches(Unstored)) return [];
-  if (node instanceof HTMLFormElement && !isBlank(node)) return [];
+  if (node instanceof HTMLFormElement && !canWait(node)) return [];
   const attributes = [...node.attributes].filter(({ name, value }) => isAllowed(name, value) && !Invitation.test(value));
   const children = [...node.childNodes].flatMap(outlineOf);
   const isEmptyFold = node instanceof HTMLDetailsElement && children.length < 2;
@@ -51,9 +51,10 @@ function isAllowed(name, value) {
 
 /**
  * A form without an empty required field edits an item. Its stored text may be outdated, and would overwrite a newer one.
+ * Only a form from `form`, which has a place for conflicts, tells when its work is done.
  * @param {HTMLFormElement} form
  */
-function isBlank(form) {
+function canWait(form) {
   const fields = /** @type {NodeListOf<HTMLInputElement>} */ (form.querySelectorAll('input[required], textarea[required]'));
-  return [...fields].some(field => field.defaultValue === '');
+  return [...fields].some(field => field.defaultValue === '') && form.querySelector('.conflicts') !== null;
 }

@@ -10,7 +10,9 @@ import { readNews } from './news.js';
 import { phraseNotice } from './phrase.js';
 import { review } from './review.js';
 import { rulesNotice } from './rules.js';
+import { refusedSubmissionNotices } from './sending.js';
 import { settings } from './settings.js';
+import { hashOf } from './stored-page.js';
 import { strayDraftNotices } from './stray-drafts.js';
 import { deviceTroubles } from './troubles.js';
 import { upgradeNotice } from './upgrade.js';
@@ -19,7 +21,10 @@ import { upgradeNotice } from './upgrade.js';
 /** @import { Group } from './group.js' */
 /** @import { App } from './start.js' */
 
-const notices = [strayDraftNotices, moveNotice, groupTroubles, erasureNotice, closedLinkNotice, upgradeNotice, rulesNotice, nameNotice, phraseNotice, review];
+const notices = [
+  refusedSubmissionNotices, strayDraftNotices,
+  moveNotice, groupTroubles, erasureNotice, closedLinkNotice, upgradeNotice, rulesNotice, nameNotice, phraseNotice, review,
+];
 
 /**
  * @param {Group} group
@@ -28,7 +33,7 @@ const notices = [strayDraftNotices, moveNotice, groupTroubles, erasureNotice, cl
 export async function page(group, app) {
   await keepUp(group, app);
   const tabs = Object.entries({ ...app.screens, Members: members, Settings: settings })
-    .map(([title, screen]) => ({ title, screen, hash: `#${encodeURIComponent(title.toLowerCase())}` }));
+    .map(([title, screen]) => ({ title, screen, hash: hashOf(title) }));
   const shown = tabs.find(tab => tab.hash === location.hash) ?? tabs[0];
   const counts = await readNews(group, app.news ?? {}, shown.title);
 

@@ -2,7 +2,7 @@
 import { open } from '../hhs.js';
 import { nameThisDevice } from './devices.js';
 import { deleteDrafts } from './draft-texts.js';
-import { redraw, show } from './drawing.js';
+import { afterDrawing, redraw, show } from './drawing.js';
 import { showError, showStartStatus } from './errors.js';
 import { Group } from './group.js';
 import { drawAndStore, showLastScreen } from './last-screen.js';
@@ -10,10 +10,12 @@ import { deleteNotes } from './notes.js';
 import { followNotifications } from './notifications.js';
 import { page } from './page.js';
 import { keepRelease } from './release.js';
+import { sendSubmissions } from './sending.js';
 import { relay, title } from './site.js';
 import { askForPersistence } from './storage.js';
 import { StoredGroups } from './stored-groups.js';
 import { addWarning } from './troubles.js';
+import { showUnsent } from './waiting-forms.js';
 import { enter, expectedGroupId, isWelcomeAddress } from './welcome.js';
 
 /** @import { Child } from './dom.js' */
@@ -62,7 +64,7 @@ async function run(app) {
   const space = await enter(opening, app);
   const hhs = await opening;
   const group = new Group(new StoredGroups(hhs, app.name), space);
-  const view = () => drawAndStore(group, app, () => group.refresh().then(() => page(group, app)));
+  const view = () => draw(group, app);
   show(view);
   addEventListener('hashchange', () => {
     if (isWelcomeAddress()) return location.reload();
@@ -72,6 +74,16 @@ async function run(app) {
   askForPersistence();
   Promise.resolve(whenLive).then(() => nameThisDevice(hhs)).catch(console.warn);   // the list of devices also works without names
   await group.follow(redraw);
+}
+
+/**
+ * @param {Group} group
+ * @param {App} app
+ */
+async function draw(group, app) {
+  await sendSubmissions(group, app);
+  afterDrawing(() => showUnsent(group.space.id));
+  return drawAndStore(group, app, () => group.refresh().then(() => page(group, app)));
 }
 
 /**

@@ -6,6 +6,9 @@ import { nodeOf } from './outline.js';
 
 const PlaceKey = `last screen ${location.pathname}`;
 
+/** @param {string} title The title of a tab. */
+export const hashOf = title => `#${encodeURIComponent(title.toLowerCase())}`;
+
 /** @param {Place} place */
 export const keyOf = ({ firstTab }) => location.hash || firstTab;
 

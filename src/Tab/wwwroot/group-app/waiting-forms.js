@@ -1,84 +1,69 @@
-// The forms of a stored screen. They take text at once, and a submitted one waits until the live page has given it its handler.
-import { draftIdOf, saveDraft } from './drafts.js';
-import { showError } from './errors.js';
+// The forms of a stored screen. They have no handlers yet, so a submitted one is stored, emptied, and shown as unsent.
+import { fold, valuesOf } from './controls.js';
+import { h } from './dom.js';
+import { fileFieldsOf } from './draft-files.js';
+import { draftIdOf } from './draft-storage.js';
+import { formsWith, saveDraft } from './drafts.js';
+import { redraw } from './drawing.js';
+import { hideError, showError } from './errors.js';
+import { fieldsOf } from './fields.js';
+import { submit, unsentOf } from './submissions.js';
 
-const Changed = 'Not sent, because the page has changed. Check your entries, and send them again.';
+/** @import { Submission } from './submissions.js' */
 
-const WorkMs = 1000;
+/** @type {Set<string>} The ids of the submissions that a crash could still lose. */
+const storing = new Set();
 
-export class WaitingForms {
-  /** @type {Map<HTMLFormElement, string | null>} Each submitted form, with its entries at that moment. */
-  #submitted = new Map();
-
-  /**
-   * @param {HTMLElement} root
-   * @param {AbortSignal} signal Ends with the stored screen.
-   */
-  constructor(root, signal) {
-    root.addEventListener('input', ({ target }) => saveDraft(/** @type {HTMLInputElement} */ (target)), { signal });
-    root.addEventListener('submit', event => this.#wait(event), { signal });
-    addEventListener('beforeunload', event => this.hasAny && event.preventDefault(), { signal });
-  }
-
-  get hasAny() { return this.#submitted.size > 0; }
-
-  /**
-   * Call it once, after the first live drawing.
-   * @returns {boolean} Whether each write has reached its form.
-   */
-  send() {
-    const failures = [];
-    for (const [form, entries] of this.#submitted) {
-      form.removeAttribute('aria-busy');
-      if (!form.isConnected) failures.push(`Not sent, because that form is gone. You wrote: ${textOf(form)}`);
-      else if (entries === null || entriesOf(form) !== entries) failures.push(Changed);
-      else form.requestSubmit();
-    }
-    if (failures.length > 0) showError(failures.join('\n'));   // last, because sending a form hides the error
-    return failures.length === 0;
-  }
-
-  /**
-   * Resolves when the sent forms have done their work, or that takes long. A drawing meanwhile would only slow it.
-   * @returns {Promise<void>}
-   */
-  whenDone() {
-    const forms = [...this.#submitted.keys()];
-    return new Promise(resolve => {
-      const observer = new MutationObserver(() => forms.some(form => form.hasAttribute('aria-busy')) || end());
-      const end = () => resolve(observer.disconnect());
-      for (const form of forms) observer.observe(form, { attributeFilter: ['aria-busy'] });
-      setTimeout(end, WorkMs);
-    });
-  }
-
-  /**
-   * The live drawing restores the fields and the button.
-   * @param {Event} event
-   */
-  #wait(event) {
+/**
+ * @param {HTMLElement} root
+ * @param {string} groupId
+ * @param {AbortSignal} signal Ends with the stored screen.
+ */
+export function acceptForms(root, groupId, signal) {
+  root.addEventListener('input', ({ target }) => saveDraft(/** @type {HTMLInputElement} */ (target)), { signal });
+  root.addEventListener('submit', event => {
     event.preventDefault();
-    const form = /** @type {HTMLFormElement} */ (event.target);
-    this.#submitted.set(form, entriesOf(form));
-    form.setAttribute('aria-busy', 'true');
-    for (const field of form.querySelectorAll('input, textarea')) field.setAttribute('readonly', '');
-    form.querySelector('button')?.replaceChildren('Waiting…');
+    hideError();
+    accept(groupId, /** @type {HTMLFormElement} */ (event.target)).catch(showError);
+  }, { signal });
+}
+
+/**
+ * Puts each unsent submission below its form, or else at the top. Call it after each patch of the page, which removes them.
+ * @param {string} groupId
+ */
+export async function showUnsent(groupId) {
+  const submissions = unsentOf(groupId), cards = await Promise.all(submissions.map(card));
+  for (const old of document.querySelectorAll('.unsent')) old.remove();
+  for (const [index, { formId }] of submissions.entries()) {
+    const [form] = formsWith(formId);
+    if (form) (form.closest('details') ?? form).after(cards[index]);
+    else document.querySelector('main')?.prepend(cards[index]);
   }
 }
 
 /**
- * The live form may lack a choice that the user has made, such as a member who has left.
+ * @param {string} groupId
  * @param {HTMLFormElement} form
- * @returns {string | null} Null if no key tells the form from another, so that it may get the handler of the wrong item.
  */
-function entriesOf(form) {
-  const id = draftIdOf(form);   // it also names the group
-  if ([...document.forms].some(other => other !== form && draftIdOf(other) === id)) return null;
-  return JSON.stringify([id, ...[...new FormData(form)].filter(([, value]) => typeof value === 'string' && value !== '')]);
+async function accept(groupId, form) {
+  const names = Object.keys(valuesOf(form));   // it refuses a blank text
+  const hasSecret = names.some(name => !fieldsOf(form).has(name) && !fileFieldsOf(form).some(field => field.name === name));
+  const hasTwin = formsWith(draftIdOf(form)).length !== 1;   // it could get the handler of the wrong item
+  if (hasSecret || hasTwin) throw new Error('The page is still starting. Send this again in a moment.');
+  const { id, whenStored } = submit(groupId, form);
+  fold(form.closest('details'));
+  storing.add(id);
+  redraw();
+  await Promise.all([showUnsent(groupId), whenStored]);
+  storing.delete(id);
+  await showUnsent(groupId);
 }
 
-/** @param {HTMLFormElement} form */
-function textOf(form) {
-  const fields = /** @type {NodeListOf<HTMLInputElement>} */ (form.querySelectorAll('textarea, input:not([type=checkbox], [type=radio], [type=file])'));
-  return [...fields].map(field => field.value).filter(Boolean).join(', ');
+/** @param {Submission} submission */
+function card({ id, text, files = {} }) {
+  return h('div.unsent', { 'aria-busy': storing.has(id) && 'true' },
+    h('span.badge.pending', {}, 'not sent yet'),
+    h('p.quote', { dir: 'auto' }, text),
+    Object.keys(files).length > 0 && h('small', {}, 'With the file that you chose'));
 }
