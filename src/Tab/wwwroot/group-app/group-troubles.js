@@ -113,7 +113,7 @@ function doubts(group, trouble) {
  * @param {GroupTrouble} trouble
  */
 function full(group, { text }) {
-  if (text.startsWith('This device')) return notice('This device is full', h('p', {}, 'Your last change was not saved. Free some space, and make it again.'));
+  if (text.startsWith('This device')) return notice('This device is full', h('p', {}, 'The last change was not saved. Free some space.'));
   return notice('The server is full', h('p', {}, `It has no room for more. Your changes wait on this device, and are not lost. ${TellOperator}`));
 }
 

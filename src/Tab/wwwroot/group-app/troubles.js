@@ -68,6 +68,7 @@ async function connectionTrouble(hhs) {
   if (/runs a newer release/.test(peer.trouble)) {
     return notice('This app needs an update', h('p', {}, 'Reload the page. Your changes wait, and are not lost.'), button('Reload', reloadNewest));
   }
+  if (/the store refused/.test(peer.trouble)) return notice('New changes cannot arrive', h('p', {}, 'This device has no room for them. Free some space.'));
   if (peer.isConnected) {
     const cause = /no room/.test(peer.trouble) ? 'The server has no room left.' : 'The server does not take them.';
     return notice('Changes are not getting through', h('p', {}, `${cause} Yours stay on this device for now. Tell the person who runs the site.`));
