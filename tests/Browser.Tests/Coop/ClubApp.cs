@@ -12,6 +12,10 @@ internal static class ClubApp
 
     public static void Deploy(this CoopApp app, string screens, string rules) => (app.Edits["/app/main.js"], app.Edits["/rules.json"]) = (screens, rules);
 
+    /// <summary>A file of the template hhs-group. Its store gets the co-op's name, which <see cref="Neighbour"/> opens.</summary>
+    public static string Template(string path) =>
+        File.ReadAllText(Checkout.At($"samples/Templates/Group/wwwroot/{path}")).Replace("name: 'group'", "name: 'coop'", StringComparison.Ordinal);
+
     /// <summary>Gives each person a browser. The first founds the group, and the others join it.</summary>
     public static async Task<Neighbour[]> GatherAsync(this CoopApp app, ChromiumFixture chromium, params string[] names)
     {

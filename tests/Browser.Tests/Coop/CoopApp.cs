@@ -59,9 +59,12 @@ internal sealed class CoopApp : WebApplicationFactory<Coop::Program>
         Connect();
     }
 
-    public void Connect() => ForwardTo(ClientOptions.BaseAddress.Port, Services.GetRequiredService<HhsNode>().Peers.Listening[0].Port);
+    public void Connect() => ForwardTo(ClientOptions.BaseAddress.Port, RelayPort);
 
     public void Disconnect() => ForwardTo(0, 0);
+
+    /// <summary>Lets the devices send so many bytes to the relay, and then cuts it off.</summary>
+    public Task ConnectForAsync(long bytes) => _relay.ForwardSomeAsync(RelayPort, bytes);
 
     public void ForwardTo(int sitePort, int relayPort)
     {
@@ -75,6 +78,8 @@ internal sealed class CoopApp : WebApplicationFactory<Coop::Program>
         _site.Dispose();
         _relay.Dispose();
     }
+
+    private int RelayPort => Services.GetRequiredService<HhsNode>().Peers.Listening[0].Port;
 
     protected override void ConfigureWebHost(IWebHostBuilder builder) => builder
         .UseEnvironment(Environment)

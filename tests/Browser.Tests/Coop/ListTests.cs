@@ -6,14 +6,11 @@ namespace Hhs.Browser.Tests.Coop;
 [Trait("Category", "Long")]
 public sealed class ListTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
-    private const string Template = "samples/Templates/Group/wwwroot";
-
     [Fact(Timeout = Hang.Test)]
     public async Task A_list_shows_what_is_new_found_in_use_or_just_written_and_members_share_and_reorder_the_agenda()
     {
         await using var app = new CoopApp();
-        string screens = File.ReadAllText(Checkout.At($"{Template}/app/main.js")).Replace("name: 'group'", "name: 'coop'", StringComparison.Ordinal);
-        app.Deploy(screens + Helpers, File.ReadAllText(Checkout.At($"{Template}/rules.json")));
+        app.Deploy(ClubApp.Template("app/main.js") + Helpers, ClubApp.Template("rules.json"));
         var members = await app.GatherAsync(chromium, "Ann", "Bob");
         var (ann, bob) = (members[0], members[1]);
         await ann.OpenAsync("Forum");

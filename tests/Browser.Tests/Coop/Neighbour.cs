@@ -62,6 +62,9 @@ internal sealed class Neighbour(IPage page)
         return await page.EvaluateFunctionAsync<string>("label => fieldOf(label).value", label);
     }
 
+    /// <summary>Chooses a new photo of random pixels. It hardly compresses, so 1,000 pixels a side make about 0.8 MB, and a preview of 0.5 MB.</summary>
+    public Task ChoosePhotoAsync(int side) => UntilAsync("side => Boolean(fieldOf('Photo')) && choosePhoto(side)", side);
+
     public async Task<string> WriteDownPhraseAsync()
     {
         await ClickAsync("Show the phrase");
@@ -179,12 +182,19 @@ internal sealed class Neighbour(IPage page)
 
     // A part is the last element with the text, which is the innermost one. A control ignores clicks while it is busy.
     // A stored screen is inert until the app's script has run. A user cannot operate it then, but a script could.
-    private const string Helpers = """
+    internal const string Helpers = """
         window.confirm = () => true;
         if (navigator.storage) navigator.storage.persist = async () => true;
         window.textOf = element => (element?.innerText ?? '').replace(/\s+/g, ' ').trim();
         window.fieldOf = label => document.querySelector(`[aria-label="${label}"]:not([inert] *)`);
         window.typeInto = (label, value) => Object.assign(fieldOf(label), { value }).dispatchEvent(new Event('input', { bubbles: true }));
+        window.choosePhoto = async side => {
+          const canvas = new OffscreenCanvas(side, side), chosen = new DataTransfer();
+          const pixels = new Uint8ClampedArray(4 * side * side).map((_, at) => at % 4 === 3 ? 255 : 256 * Math.random());
+          canvas.getContext('2d').putImageData(new ImageData(pixels, side), 0, 0);
+          chosen.items.add(new File([await canvas.convertToBlob({ type: 'image/jpeg' })], 'garden.jpg', { type: 'image/jpeg' }));
+          return Object.assign(fieldOf('Photo'), { files: chosen.files }).dispatchEvent(new Event('input', { bubbles: true }));
+        };
         window.part = text => text ? [...document.querySelectorAll('article, .message, .bar')].findLast(one => textOf(one).includes(text)) : document.body;
         window.controls = within => [...part(within)?.querySelectorAll('button, summary') ?? []].filter(control => control.checkVisibility());
         window.idleControl = (label, within) => controls(within).find(control => textOf(control) === label && !control.closest('[aria-busy], [inert]'));

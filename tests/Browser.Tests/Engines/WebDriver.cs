@@ -16,10 +16,8 @@ internal abstract class WebDriver : ITab, IAsyncDisposable
     public Task ReloadAsync() => SendAsync("Refresh", "/refresh", new { });
 
     // By eval, since Firefox runs a driver's script in a sandbox that lacks the page's modules.
-    public async Task<string> RunAsync(string function, params string[] arguments) => $"{await SendAsync("ExecuteScript", "/execute/sync", new
-    {
-        script = "const [source, ...rest] = arguments; return window.eval(source)(...rest);", args = (string[])[function, .. arguments],
-    })}";
+    public virtual Task<string> RunAsync(string function, params string[] arguments) =>
+        ExecuteAsync("const [source, ...rest] = arguments; return window.eval(source)(...rest);", [function, .. arguments]);
 
     public Task TypeAsync(string letters) => PressAsync(letters.SelectMany(letter => (object[])[Down($"{letter}"), Up($"{letter}")]));
 
@@ -45,6 +43,8 @@ internal abstract class WebDriver : ITab, IAsyncDisposable
 
     /// <summary>Sends a command, and returns its value. Marionette knows it by its name, and HTTP by its path.</summary>
     protected abstract Task<JsonElement> SendAsync(string name, string path, object arguments);
+
+    protected async Task<string> ExecuteAsync(string script, string[] args) => $"{await SendAsync("ExecuteScript", "/execute/sync", new { script, args })}";
 
     /// <summary>Starts a process that has nothing to do with the user's folders and desktop.</summary>
     protected Process Start(ProcessStartInfo how)

@@ -38,6 +38,9 @@ internal sealed class WebKit : WebDriver
         StartOn(display, browser, page.AbsoluteUri);
     }
 
+    // Without eval, which a page's policy can forbid.
+    public override Task<string> RunAsync(string function, params string[] arguments) => ExecuteAsync($"return ({function})(...arguments);", arguments);
+
     public override ValueTask DisposeAsync()
     {
         _driver.Dispose();
