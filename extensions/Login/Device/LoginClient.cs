@@ -259,6 +259,14 @@ internal sealed class LoginClient : ILoginClient
     /// <inheritdoc cref="SyncStateTracker.ListRejected"/>
     public IReadOnlyList<RejectedWrite> ListRejected(ContentHash id) => _states.ListRejected(id);
 
+    /// <summary>Returns true if one of this device's latest edits of a text has a mark.</summary>
+    public bool HasEdit(ContentHash id, string mark)
+    {
+        id = _objects.Redirects.Resolve(id);
+        if (Collections.GetValueOrDefault(id) is not { } collection || _objects.Find(id) is not { } driver) return false;
+        return ServerCollection.ReadableObjectOf(driver) is { } text && new OwnEditMarks(_objects.Journal, collection, text).Has(mark);
+    }
+
     /// <inheritdoc/>
     public async Task SignOutAsync(bool lose)
     {

@@ -21,6 +21,8 @@ internal static class LoginCalls
         Idempotent("login.checkSignOut", call => CallResults.DoneAsync(call.Peer.Login.CheckSignOutAsync())),
         Once("login.dismiss", call => CallResults.DoneAsync(call.Peer.Loop.InvokeAsync(() => call.Peer.Login.Dismiss(call.Id("id"))))),
         Once("login.dismissByName", call => CallResults.DoneAsync(call.Peer.Loop.InvokeAsync(() => Dismiss(call.Peer, call.TextOrNull("name"))))),
+        Idempotent("login.hasEdit", async call =>
+            await call.Peer.Loop.GetAsync(() => call.Peer.Login.HasEdit(call.Id("id"), TextCalls.MarkOf(call))).ConfigureAwait(false)),
         Idempotent("login.close", call => CallResults.DoneAsync(call.Peer.Login.Closer.CloseAsync(call.Text("name")))),
         Idempotent("login.signOut", call => CallResults.DoneAsync(call.Peer.Login.SignOutAsync(call.Flag("lose")))),
     ];

@@ -16,11 +16,13 @@ internal static class TextCalls
         Idempotent("text.indexOf", IndexOfAsync),
     ];
 
+    public static string MarkOf(CallArguments call) =>
+        Stamp.IsMark(call.Text("stamp")) ? call.Text("stamp") : throw CallArguments.InvalidArgument("stamp", "is to be 6 random bytes in Base64");
+
     private static async Task<Literal> EditAsync(CallArguments call)
     {
         var shown = call.RequiredVersion("at");
-        string mark = call.Text("stamp");
-        if (!Stamp.IsMark(mark)) throw CallArguments.InvalidArgument("stamp", "is to be 6 random bytes in Base64");
+        string mark = MarkOf(call);
         TextSplice[] splices = [.. call.List("splices").Select(splice => ParseSplice(call, splice))];
         var text = new TextHandle(await call.GetObjectAsync().ConfigureAwait(false));
         var edit = await text.EditAsync(shown, splices, call.Has("length") ? call.Number("length") : null, mark, default).ConfigureAwait(false);

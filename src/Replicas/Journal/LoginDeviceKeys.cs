@@ -67,6 +67,9 @@ internal static class LoginDeviceKeys
     /// <summary>OBJECT and an undo: the writes that it has taken back. See <c>UndoRecords</c>.</summary>
     public const string Undone = StoreKeys.Login + "undone/";
 
+    /// <summary>OBJECT: the marks of the last edits in a text's earlier generations. See <c>OwnEditMarks</c>.</summary>
+    public const string EditMarks = StoreKeys.Login + "edit-marks/";
+
     /// <summary>FILE: the object in which a refused write has referred to it. See <c>RefusedReferences</c>.</summary>
     public const string RefusedFile = StoreKeys.Login + "refused-file/";
 

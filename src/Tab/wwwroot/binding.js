@@ -281,7 +281,8 @@ export class Binding {
       const mayBeReplayed = (this.#text.isOfServer || this.#text.isOfGroup) && this.#text.id === this.#id;
       if (!mayBeReplayed || !['Declined', 'InvalidOperation'].includes(failure.code)) throw failure;
     }
-    return rebase(edit, base, call.splices, this.#text.isOfGroup ? call.stamp : undefined);
+    const isWritten = this.#text.isOfServer && await retried(() => this.#text.ask('login.hasEdit', { stamp: call.stamp }));
+    return rebase(edit, base, call.splices, call.stamp, isWritten);
   }
 
   #takeSelection() {

@@ -16,14 +16,15 @@ export const NoVersion = ['none'];
  * @param {Edit} edit
  * @param {string} shown The editor's text before the typing.
  * @param {Splice[]} typed
- * @param {string} [stamp] For a group, that of the first attempt. The group writes nothing if that attempt has lost only its answer.
+ * @param {string} [stamp] That of the first attempt. A group writes nothing if that attempt has lost only its answer.
+ * @param {boolean} [isWritten] True if a server's text is known to have that attempt.
  * @returns {Promise<Edited>}
  */
-export async function rebase(edit, shown, typed, stamp = newStamp()) {
+export async function rebase(edit, shown, typed, stamp = newStamp(), isWritten = false) {
   const { version: at, splices: all } = await edit({ at: [] });
   const present = applied('', all);
-  const isWritten = present === applied(shown, typed);   // the first attempt has lost only its answer
-  const shifted = isWritten ? [] : differences(shown, present).reduce(shiftedOver, typed);
+  const hasTyping = isWritten || present === applied(shown, typed);
+  const shifted = hasTyping ? [] : differences(shown, present).reduce(shiftedOver, typed);
   const { written, version, splices } = await edit({ at, splices: shifted, stamp });
   const result = applied(`${written}` === `${at}` ? present : applied(present, shifted), splices);
   return { written: NoVersion, version, splices: differences(applied(shown, typed), result) };

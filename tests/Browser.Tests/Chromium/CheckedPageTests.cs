@@ -178,8 +178,8 @@ public sealed class CheckedPageTests(ChromiumFixture chromium) : IClassFixture<C
         await RunAsync(phone, "await until(async () => await notes.all() === 'phone saved offline typed');");
     }
 
-    [Fact(Timeout = Hang.Test)]
-    public async Task Typing_whose_answer_was_lost_with_the_leading_tab_appears_once_although_the_servers_text_has_changed()
+    [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]
+    public async Task Typing_whose_answer_was_lost_with_the_leading_tab_appears_once_although_the_servers_text_has_changed(bool isHistoryForgotten)
     {
         var leader = await _site.LogInAsync("ann");
         await RunAsync(leader, "await use('text', 'notes'); await notes.insert(0, 'leaks'); await saved(notes);");
@@ -205,6 +205,7 @@ public sealed class CheckedPageTests(ChromiumFixture chromium) : IClassFixture<C
             await notes.insert(8, '!');
             await saved(notes);
             """);
+        if (isHistoryForgotten) await _site.App.Get<IReplicatedTexts>().ForgetHistoryAsync("a");
         await (await _site.App.Get<IReplicatedTexts>().OpenAsync("a")).InsertAsync(9, "?");
 
         await leader.CloseAsync();

@@ -146,7 +146,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
     [
         .. new ReplayRecords(id, Journal).Removal, .. UndoRecords.RemovalOf(id, Journal), .. objects.Results.RemovalOf(id),
         (VoidedWrites.Prefix + id, null), (StoreKeys.Index + id, null), DeferredGrants.RemovalOf(id), .. PendingRefusals.RemovalOf(id, Journal),
-        StoredGeneration.SettingFor(id, null),
+        StoredGeneration.SettingFor(id, null), OwnEditMarks.RemovalOf(id),
     ];
 
     // Returns true for a file that the server may lack, and will not fetch.

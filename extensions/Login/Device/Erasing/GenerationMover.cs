@@ -104,12 +104,13 @@ internal sealed class GenerationMover(
         var old = objects.Find(oldId) is { IsStored: true } stored ? stored : null;
         var copy = Replayer.CopyWithout(objects, next.Id, log, []);
         List<RejectedWrite> rejected = [.. collection.Refused.All];
-        UndoRecords? undos = null;
+        List<(string, byte[]?)> inherited = [];
         if (old is not null && !collection.IsGone)
         {
             if (ServerCollection.ReadableObjectOf(old) is not { } source) return new(RejectCode.Declined, "the permissions have not arrived");
-            undos = new(objects.Journal, source);
+            var undos = new UndoRecords(objects.Journal, source);
             rejected.AddRange(Replay(collection, source, move, undos, copy));
+            inherited = [.. undos.SettingsFor(next.Id), new OwnEditMarks(objects.Journal, collection, source).SettingFor(next.Id)];
             if (objects.Commit() is { } grantNotStored) return grantNotStored;
         }
 
@@ -121,7 +122,7 @@ internal sealed class GenerationMover(
         List<(string, byte[]?)> settings =
         [
             .. dropped.SelectMany(eraser.SettingsOf), eraser.NoteFor(oldId), .. objects.Redirects.SettingsFor(oldId, next.Id),
-            .. state.ToSettings(collection.Name), collection.Receipts.SettingFor(log), .. undos?.SettingsFor(next.Id) ?? [],
+            .. state.ToSettings(collection.Name), collection.Receipts.SettingFor(log), .. inherited,
             .. ReplayRecords.SettingsFor(next.Id, storedCount: null, rejected.ConvertAll(write => write.WithOwnValues()), []),
             (StoreKeys.Name + collection.Name, Encoding.ASCII.GetBytes($"{next.Id}")),
         ];
