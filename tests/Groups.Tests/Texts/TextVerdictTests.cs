@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Security.Cryptography;
 using System.Text;
 using Hhs.Model;
 using Hhs.Model.Json;
@@ -88,9 +89,46 @@ public sealed class TextVerdictTests
         Assert.Null(Judge(GroupPayloads.Delete(Key)));
         Assert.Empty(_items[Map]!.Hiddens);
 
-        _items = edited.Judge(GroupPayloads.Rules(Rules.Replace("text?", "string?", StringComparison.Ordinal)), Author()).After;
+        _items = edited.Judge(GroupPayloads.Rules(AsString), Author()).After;
         Assert.Null(Judge(Set(Field, "plain")));
         Assert.Empty(_items[Map]!.Hiddens);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void An_edit_applies_after_its_text_was_a_string_only_if_that_was_not_replaced(bool isReplaced)
+    {
+        Assert.Null(Judge(Payload(9, [new(3, "d")])));
+        Amend(AsString);
+        if (isReplaced) Assert.Null(Judge(Set(Field, "wxyz")));
+        Amend(Rules);
+
+        Judge(Payload(1, [], new TextRun(2, 1)));
+
+        Assert.Equal(isReplaced ? "wxyz" : "acd", _items.Notes().Text);
+    }
+
+    [Theory, InlineData("abc", "ac"), InlineData("xyz", "xyz")]
+    public void An_edit_behind_unsealed_rules_that_make_a_text_hits_only_the_string_that_it_has_seen(string meanwhile, string expected)
+    {
+        _items = With("abc", AsString);
+        var seen = _items.Judge(GroupPayloads.Rules(Rules), Author()).After.Notes();
+        Assert.Null(Judge(Set(Field, meanwhile)));
+        Amend(Rules);
+
+        Judge(Payload(1, [], new TextRun(seen.Runs[0].First + 1, 1)));
+
+        Assert.Equal(expected, _items.Notes().Text);
+    }
+
+    [Fact]
+    public void A_string_that_becomes_a_text_gets_its_ids_from_the_amendment_its_place_and_its_content()
+    {
+        byte[] hash = SHA256.HashData([.. Author().Write.ToBytes(), .. "Agenda/roof/notes/äbc"u8]);
+        _items = With("äbc", AsString);
+
+        Amend(Rules);
+
+        Assert.Equal([new(1 + (long)(BinaryPrimitives.ReadUInt64BigEndian(hash) >> 16), 3)], _items.ThroughBase().Notes().Runs);
     }
 
     [Fact]
@@ -175,7 +213,7 @@ public sealed class TextVerdictTests
     [Fact]
     public void A_hidden_map_needs_format_2_and_an_item()
     {
-        _items = With("abc", Rules.Replace("text?", "string?", StringComparison.Ordinal));
+        _items = With("abc", AsString);
         Assert.Equal(1, _items.Format);
         StoreRuns(new TextRun(7, 3));
         byte[] text = BaseCodec.Write(new(_items, new()));
@@ -210,6 +248,10 @@ public sealed class TextVerdictTests
         Assert.Null(Judge(Payload(9, [new(0, "x")])));
         Assert.Equal(_items.Notes().Runs, _items.ThroughBase().Notes().Runs);
     }
+
+    private static string AsString => Rules.Replace("text?", "string?", StringComparison.Ordinal);
+
+    private void Amend(string rules) => _items = _items.Judge(GroupPayloads.Rules(rules), Author()).After;
 
     private void StoreRuns(params TextRun[] runs) => StoreRuns(lists: 1, runs);
 

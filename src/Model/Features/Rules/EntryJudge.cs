@@ -42,8 +42,15 @@ internal static class EntryJudge
     private static SettledReason.RuleFails? Amend(Amendment amendment, RuleAuthor author, MapNames maps, ref GroupSpaceState state)
     {
         if (RuleJudge.JudgeAmendment(state.Rules, author, MapsOf(state, maps), amendment.Key, amendment.Rules.Text) is { } reason) return reason;
+        var earlier = state.Rules.Maps;
         state = HistoryRecorder.DropUnwanted(WithRules(state, amendment.Rules, maps), maps);
-        return state.Members.Count > MapsEverMax ? TooManyMaps : null;
+        if (state.Members.Count > MapsEverMax) return TooManyMaps;
+        foreach (var (name, rules) in amendment.Rules.Maps)
+        {
+            string[] newTexts = [.. rules.FieldNames.Where(field => rules.IsText(field) && earlier.GetValueOrDefault(name)?.IsText(field) != true)];
+            state = state.WithItems(maps[name], TextFields.Convert(state.ItemsOf(maps[name]), name, newTexts, author.Write));
+        }
+        return null;
     }
 
     private static string? FindUndeclaredMap(SpaceEntry.Transact transaction, RuleBook rules) =>

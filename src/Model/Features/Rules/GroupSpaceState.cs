@@ -12,6 +12,8 @@ internal record GroupSpaceState : SpaceState
 
     public ItemMap ItemsOf(MemberDefinition map) => (ItemMap)Members[map.Entry];
 
+    public GroupSpaceState WithItems(MemberDefinition map, ItemMap items) => this with { Members = Members.SetItem(map.Entry, items) };
+
     /// <summary>Returns this state with an empty map for each of the given maps that it lacks.</summary>
     public GroupSpaceState WithMaps(IEnumerable<MemberDefinition> maps)
     {

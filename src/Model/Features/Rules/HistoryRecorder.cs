@@ -27,7 +27,7 @@ internal static class HistoryRecorder
             else if (EntryFor(old[key], now[key], before.Rules.Maps[map.Name], author) is { } entry) history = KeptHistory.Of(old, key).With(entry);
             else continue;
             if (++steps > RuleEvaluator.StepsMax) return new SettledReason.RuleFails(map.Name, key, RuleJudge.TooManySteps);
-            state = WithItems(state, map, now.WithHidden(HiddenMaps.History, key, history));
+            state = state.WithItems(map, now.WithHidden(HiddenMaps.History, key, history));
         }
         return null;
     }
@@ -36,7 +36,7 @@ internal static class HistoryRecorder
     public static GroupSpaceState DropUnwanted(GroupSpaceState state, MapNames maps)
     {
         foreach (var map in maps.All.Where(map => state.Members.ContainsKey(map.Entry) && state.Rules.Maps.GetValueOrDefault(map.Name)?.KeepsHistory != true))
-            state = WithItems(state, map, state.ItemsOf(map).WithHidden(HiddenMaps.History, ItemMap.Empty));
+            state = state.WithItems(map, state.ItemsOf(map).WithHidden(HiddenMaps.History, ItemMap.Empty));
         return state;
     }
 
@@ -50,9 +50,6 @@ internal static class HistoryRecorder
         var was = Literal.Map.FromPairs([.. replaced.Select(name => KeyValuePair.Create(name, before[name] ?? ItemMap.Null))]);
         return was.Count == 0 ? null : HistoryEntry.Of(HistoryEntry.Edit, author, was);
     }
-
-    private static GroupSpaceState WithItems(GroupSpaceState state, MemberDefinition map, ItemMap items) =>
-        state with { Members = state.Members.SetItem(map.Entry, items) };
 
     private static readonly SettledReason OnlyOwners = EntryJudge.Refusal("Only an owner may erase a history.");
 }

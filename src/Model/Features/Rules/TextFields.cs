@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Hhs.Model;
 
 /// <summary>Applies a transaction's operations to the <c>text</c> fields of their items. Source: docs/protocol/groups.md#text.</summary>
@@ -51,6 +53,25 @@ internal static class TextFields
         foreach (string field in GroupItemChange.Differences((before[key] ?? Literal.Map.Empty).Entries, item.Entries))
             after = ItemRuns.Store(after, key, field, rules.IsText(field) && item.Text(field) is { } text ? SharedText.Numbered(text, firstId).Runs : []);
         return after;
+    }
+
+    /// <summary>Gives ids to the strings that new rules turn into texts, so that an edit of another string in the same field cannot hit them.</summary>
+    /// <param name="items">The items of a map.</param>
+    /// <param name="map">Its name.</param>
+    /// <param name="fields">The fields that become texts.</param>
+    /// <param name="write">The id of the amendment. An erasure takes it, so the ids then reveal nothing of their strings.</param>
+    public static ItemMap Convert(ItemMap items, string map, string[] fields, ContentHash write)
+    {
+        foreach (var item in fields.Length == 0 ? [] : items.ToSorted())
+        {
+            foreach (string field in fields)
+            {
+                if (ItemRuns.Of(items, item.Key)[field] is not null || item.PropertyOf(field) is not Literal.String { Value: var text }) continue;
+                var hash = ContentHash.Of([.. write.ToBytes(), .. Encoding.UTF8.GetBytes($"{map}/{item.Key}/{field}/{text}")]);
+                items = ItemRuns.Store(items, item.Key, field, SharedText.Numbered(text, TextIds.FromBytes(hash.ToBytes())).Runs);
+            }
+        }
+        return items;
     }
 
     public static Reject NoText(string field) => new(RejectCode.InvalidOperation, $"the property '{Reject.Excerpt(field)}' is not a text");

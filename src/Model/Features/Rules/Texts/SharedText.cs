@@ -3,7 +3,7 @@ namespace Hhs.Model;
 /// <summary>The value of a <c>text</c> field: a string, and the ids of its present and its last deleted units. It is immutable.</summary>
 /// <remarks>
 /// An edit names ids instead of indexes, so it applies wherever it ends up in the order. A deleted run keeps its place, but no content.
-/// No id depends on the content either, because ids outlast an erasure. Source: docs/protocol/groups.md#text.
+/// No id reveals the content either, because ids outlast an erasure. Source: docs/protocol/groups.md#text.
 /// </remarks>
 /// <param name="Text">The visible units.</param>
 /// <param name="Runs">The ids, in the order of the text.</param>
