@@ -154,6 +154,15 @@ public sealed class TextVerdictTests
         static Literal.Map[] Letters(int count) => [.. Enumerable.Range(0, count).Select(i => Payload(500_000 + i, [new(0, "b")]))];
     }
 
+    [Theory, InlineData("put"), InlineData("update")]
+    public void A_whole_string_does_not_fit_a_text_beyond_its_bound(string action)
+    {
+        var tooLong = Judge(Set(Field, new string('b', SharedText.UnitsMax + 1)).With("action", action));
+
+        Assert.Equal(RuleJudge.Misfit, Assert.IsType<SettledReason.RuleFails>(tooLong).Reason);
+        Assert.Null(Judge(Set(Field, new string('b', SharedText.UnitsMax)).With("action", action)));
+    }
+
     [Fact]
     public void The_operations_and_the_rules_share_their_steps()
     {

@@ -36,6 +36,7 @@ internal sealed record FieldType(string Name, bool IsOptional)
             RuleKind.Decimal => RuleDecimals.HasPlaces(stored, Places),
             RuleKind.Double => value.IsNumber,
             RuleKind.String when Name == "order" => value.Kind == RuleKind.String && IsOrder(value.Text),
+            RuleKind.String when Name == TextFields.TypeName => value.Kind == RuleKind.String && value.Text.Length <= SharedText.UnitsMax,
             var kind => value.Kind == kind,
         };
     }
@@ -45,6 +46,7 @@ internal sealed record FieldType(string Name, bool IsOptional)
     {
         ("int", Literal.Number { Value: <= -1e15 or >= 1e15 }) => "An int has at most 15 digits: take a larger unit, or a string",
         ("string", Literal.Number) => "If it is an enum, give that value a name",
+        (TextFields.TypeName, Literal.String) => "A text has at most 131,072 characters",
         ("time", Literal.String) => "A time needs its seconds and its zone, as in 2027-03-01T18:00:00Z. In C#, take a DateTimeOffset",
         ("order", Literal.String) => $"An order has 1 to {OrderCharactersMax} digits and lower-case letters, and does not end in 0",
         (_, Literal.Number) when Kind == RuleKind.Decimal => $"It allows 11 digits before the point and {Places} behind it: round the number",
