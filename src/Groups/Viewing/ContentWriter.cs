@@ -118,7 +118,8 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
         }
         else if (typing is not null)
         {
-            if (Texts.Retry(typing, written) is { } refused) return refused;
+            bool IsUnknown(int entry) => EntryJudge.IsOutcomeUnknown(view.Writes.FindInReview(log.HashOf(entry))?.Verdict?.Reason);
+            if (Texts.Retry(typing, IsUnknown, written) is { } refused) return refused;
         }
         else
         {

@@ -47,11 +47,11 @@ internal sealed class GroupTextWriter(GroupView view, ContentWriter writer, IOut
     }
 
     /// <summary>Writes rolled-back typing again. If the text has all of it by now, it writes nothing and refuses.</summary>
-    public ObjectProtocol.Refused? Retry(RefusedTyping typing, List<ContentHash> written)
+    public ObjectProtocol.Refused? Retry(RefusedTyping typing, Func<int, bool> isUnknown, List<ContentHash> written)
     {
         var place = new TextPlace(typing.Map.Name, typing.Key, typing.Field);
         var text = view.Texts.Present(place);
-        var operation = typing.RetryOn(text);
+        var operation = typing.RetryOn(text, isUnknown);
         return operation.IsEmpty ? NothingLost : Add(place, view.TextIds.Number(operation, text), text, written);
     }
 

@@ -172,7 +172,7 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
         Comparer<OpenedWrite>.Create((one, other) => (one.Number, one.Id != default, one.Id).CompareTo((other.Number, other.Id != default, other.Id)));
 
     public static readonly SettledReason OutcomeUnknown =
-        EntryJudge.Refusal("The outcome is unknown: this device was away, or was restored from a backup. Look at the item before you write it again.");
+        EntryJudge.Refusal($"{EntryJudge.Unknown}: this device was away, or was restored from a backup. Look at the item before you write it again.");
 
     public static readonly SettledReason RaiseUndone = EntryJudge.Refusal("The write needs format 2, but the group has format 1 again.");
 

@@ -127,6 +127,22 @@ public sealed class TextWritingTests
         Assert.Equal("new!", _ann.Present);
     }
 
+    [Theory]
+    [InlineData(true, "One word.", "One word."), InlineData(true, "One.", "One. word"), InlineData(false, "One word.", "One word. word")]
+    public void A_retry_on_a_replaced_text_that_has_the_typing_repeats_it_only_if_it_was_refused(bool isUnknown, string replacement, string expected)
+    {
+        _ann.Type(new TextSplice(3, 0, " wrod"));
+        _ann.Type(new TextSplice(5, 2, "or"));
+        foreach (var write in _ann.Unsent) _ann.View.AddToReview(write, isUnknown ? Outbox.OutcomeUnknown : EntryJudge.MayNotWrite);
+        _ann.Unsent.Clear();
+        _bob.Write(Set(Field, replacement));
+        SyncAll();
+
+        _ann.Resolve(Assert.Single(_ann.Review).Account.Entry, "retry");
+
+        Assert.Equal(expected, _ann.Present);
+    }
+
     [Fact]
     public void Typing_behind_letters_that_were_rolled_back_goes_behind_the_nearest_earlier_letter()
     {

@@ -112,9 +112,17 @@ internal static class EntryJudge
     public static SettledReason.RuleFails Refusal(string reason) => new("", "", reason);
 
     /// <summary>Returns true for the reason of something that was final, and that the group has undone.</summary>
-    public static bool IsUndone(SettledReason? reason) =>
-        reason is SettledReason.RuleFails { Map: "", Reason: var text } && text.StartsWith(WentBack, StringComparison.Ordinal);
+    public static bool IsUndone(SettledReason? reason) => BeginsWith(reason, WentBack);
 
     /// <summary>The beginning of such a reason. The cause is a restore or a takeover, and a member need not have heard of either.</summary>
     public const string WentBack = "The group has gone back to an earlier state, which has undone";
+
+    /// <summary>Returns true for the reason of a write that may have counted.</summary>
+    public static bool IsOutcomeUnknown(SettledReason? reason) => BeginsWith(reason, Unknown);
+
+    /// <summary>The beginning of such a reason.</summary>
+    public const string Unknown = "The outcome is unknown";
+
+    private static bool BeginsWith(SettledReason? reason, string beginning) =>
+        reason is SettledReason.RuleFails { Map: "", Reason: var text } && text.StartsWith(beginning, StringComparison.Ordinal);
 }

@@ -14,7 +14,7 @@ internal sealed record RefusedTyping(int[] Entries, MemberDefinition Map, Litera
     public string Field => TextOperation.FieldOf(Payloads[0]);
 
     /// <summary>One operation, whose inserts are the typed passages with their corrections.</summary>
-    public Literal.Map Joined => TextJoiner.Join([.. Payloads.Select(TextOperation.Read)]).WithoutRuns().ToPayload(Key, Field);
+    public Literal.Map Joined => Join(Payloads.Select(TextOperation.Read)).ToPayload(Key, Field);
 
     public static IEnumerable<RefusedTyping> In(Settlement now)
     {
@@ -29,10 +29,21 @@ internal sealed record RefusedTyping(int[] Entries, MemberDefinition Map, Litera
     }
 
     /// <summary>Returns the operation that inserts the passages at their anchors, or else at the end, and repeats the deletions.</summary>
-    public TextOperation RetryOn(SharedText text)
+    /// <param name="text">The present text.</param>
+    /// <param name="isUnknown">Returns true for one of the <see cref="Entries"/> whose outcome is unknown.</param>
+    public TextOperation RetryOn(SharedText text, Func<int, bool> isUnknown)
     {
-        // A write whose outcome is unknown has counted if the text has its ids.
-        TextOperation[] lost = [.. Payloads.Select(TextOperation.Read).Where(operation => !text.HasAny(operation.NewIds))];
-        return lost.Length == 0 ? TextEdits.Of([], []) : TextEdits.Fit(TextJoiner.Join(lost).WithoutRuns(), text, seen: null);
+        // A write whose outcome is unknown has counted if the text has its ids. After a replacement, only the letters can tell.
+        var missing = Entries.Zip(Payloads.Select(TextOperation.Read), (entry, edit) => (Entry: entry, Edit: edit))
+            .Where(each => !text.HasAny(each.Edit.NewIds))
+            .ToList();
+        var unknown = Join(missing.Where(each => isUnknown(each.Entry)).Select(each => each.Edit)).Inserts;
+        bool haveCounted = unknown.Length > 0 && unknown.All(IsInReplacement);
+        return TextEdits.Fit(Join(missing.Where(each => !(haveCounted && isUnknown(each.Entry))).Select(each => each.Edit)), text, seen: null);
+
+        bool IsInReplacement(TextInsert passage) => !text.HasAny(new(passage.Anchor, 1)) && text.Text.Contains(passage.Text, StringComparison.Ordinal);
     }
+
+    private static TextOperation Join(IEnumerable<TextOperation> edits) =>
+        edits.ToArray() is [_, ..] all ? TextJoiner.Join(all).WithoutRuns() : TextEdits.Of([], []);
 }
