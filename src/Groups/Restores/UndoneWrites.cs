@@ -114,8 +114,22 @@ internal sealed class UndoneWrites
 
         // An erasure of a history changes no item, so no comparison shows it.
         var erased = operations.Where(each => each.Action == HistoryRecorder.EraseAction);
-        List.Add(erased.Select(each => UndoneEntry.Notice($"the erasure of the history of {each.Map} '{each.Key}'. An owner must erase it again")));
+        List.Add(erased.Select(each => UndoneEntry.Notice($"the erasure of the history of {each.Map} '{each.Key}'. {EraseAgain}")));
+        if (hasDropped) List.Add(HistoriesMissingIn(left, now).Select(item => UndoneEntry.Notice($"any erasure of the history of {item}. {EraseAgain}")));
         if (items.Count > 0) Listed?.Invoke();
+    }
+
+    // The erasure of a removed item leaves nothing. Its only trace is an entry from before the lines parted, which the branch lacks.
+    private IEnumerable<string> HistoriesMissingIn(LeftBranch left, GroupItems now)
+    {
+        var (branch, before) = (_logs.RosterLog.LineTo(left.At), left.State.Items);
+        long partedAt = Roster.Line.FirstOrDefault(seal => branch?.Has(seal.Id) == false)?.Time ?? long.MaxValue;
+        return from map in now.Maps.Select(each => each.Name)
+               where before.Rules.Maps.GetValueOrDefault(map)?.KeepsHistory == true
+               from key in now[map]!.Hidden(HiddenMaps.History).ToSorted().Select(history => history.Key)
+               let oldest = KeptHistory.Of(now[map]!, key).NewestFirst.LastOrDefault()
+               where oldest is not null && oldest.At <= partedAt && KeptHistory.Of(before[map]!, key).NewestFirst.All(entry => entry.Write != oldest.Write)
+               select $"{map} '{key}'";
     }
 
     // A write counts on the new line too if its device has not seen it final, and has sent it again.
@@ -142,6 +156,8 @@ internal sealed class UndoneWrites
 
     private static IEnumerable<(string Map, string Key)> KeysDiffering(GroupItems one, GroupItems other) =>
         one.Maps.SelectMany(map => one[map.Name]!.KeysDifferingFrom(other[map.Name] ?? ItemMap.Empty).Select(key => (map.Name, key)));
+
+    private const string EraseAgain = "An owner must erase it again";
 
     private static readonly byte[] HasLeftBranch = [1];
 }

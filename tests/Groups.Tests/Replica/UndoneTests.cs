@@ -237,6 +237,24 @@ public sealed class UndoneTests
         Assert.Contains("the erasure of the history of Seats 'b'", Assert.Single(ola.Undone).Value.Reason, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_erasures_of_histories_are_listed_although_the_device_has_dropped_their_blocks()
+    {
+        var ola = _network.Join("ola1", Right.Own);
+        string rules = TestNode.Rules.Replace("\"fields\"", "\"history\": true, \"fields\"", StringComparison.Ordinal);
+        Sealed(() => Ann.Replica.Add(GroupPayloads.Rules(rules)), () => _bob.Take("gone"), () => _bob.Free("gone"));
+        Sealed(() => _bob.Take("kept"), () => _bob.Take("other"));
+        WhileAnnIsAway(() => EraseHistory("gone"), () => EraseHistory("kept"), () => ola.Do(actions => actions.Forget()), () => _network.Remove(ola));
+        _network.Wait(TimeSpan.FromMinutes(1));
+        Sealed(() => Ann.Take("later"), () => Ann.Free("later"));
+        _network.Sync(_next, _cy);
+
+        var notices = _cy.Undone.Values.Where(entry => entry.Reason.Contains("of the history of", StringComparison.Ordinal));
+        Assert.Equal(["gone", "kept"], notices.Select(entry => entry.Reason.Split('\'')[1]));
+
+        void EraseHistory(string seat) => ola.Write([], GroupPayloads.EraseHistory(seat));
+    }
+
     private void Sealed(params Action[] steps)
     {
         foreach (var step in steps)
