@@ -28,35 +28,27 @@ internal sealed class RevertDraft(TransactionDraft draft, TextIds ids)
     private bool TryRestore(FeedChange change, Literal.Map present)
     {
         var (before, after) = (change.Before!, change.After!);
-        List<KeyValuePair<string, Literal>> restored = [];
+        List<KeyValuePair<string, Literal>> restored = [], amounts = [];
         foreach (string name in change.Properties)
         {
-            if (IsOnlyIncremented(change, name))
-            {
-                ReverseIncrements(change, name);
-                continue;
-            }
-            if (Equals(present[name], before[name])) continue;
-            if (Equals(present[name], after[name])) restored.Add(new(name, before[name] ?? ItemMap.Null));
+            if (ReverseOfIncrements(change, name) is { } amount && ItemMap.Sum(present[name], amount) is not null) amounts.Add(new(name, amount));
+            else if (Equals(present[name], before[name])) continue;
+            else if (Equals(present[name], after[name])) restored.Add(new(name, before[name] ?? ItemMap.Null));
             else if (Array.Find(change.Texts, text => text.Field == name) is { } edited) ReverseTyping(change, edited);
             else return false;
         }
+        if (amounts.Count > 0) Add(change.Map, GroupPayloads.Increment(change.Key, Literal.Map.FromPairs([.. amounts])));
         if (restored.Count > 0) Add(change.Map, GroupPayloads.Update(change.Key, Literal.Map.FromPairs([.. restored])));
         return true;
     }
 
-    // A writer starts a missing number with an update, which others' increments rely on.
-    private static bool IsOnlyIncremented(FeedChange change, string name)
+    // Returns null unless the increments explain the whole change. A writer starts a missing number at 0, which others' increments rely on.
+    private static double? ReverseOfIncrements(FeedChange change, string name)
     {
-        // A put also sets the properties that it lacks.
-        bool isSet = change.Operations.Any(each => each.Text("action") == "put") || (change.Before!.Has(name) && ValuesOf(change, "update", name).Any());
-        return !isSet && ValuesOf(change, "increment", name).Any();
-    }
-
-    private void ReverseIncrements(FeedChange change, string name)
-    {
-        foreach (var amount in ValuesOf(change, "increment", name).Cast<Literal.Number>())
-            Add(change.Map, GroupPayloads.Increment(change.Key, Literal.Map.Of((name, 0 - amount.Value))));
+        var amounts = change.Operations.Where(each => each.Text("action") == "increment").Select(each => ((Literal.Map)each["value"]!)[name]);
+        double? sum = amounts.OfType<Literal>().Aggregate((double?)0, (some, amount) => some is { } known ? ItemMap.Sum(known, amount) : null);
+        if (sum is not { } total || total == 0 || change.After![name] is not Literal.Number after) return null;
+        return ItemMap.Sum(change.Before![name] ?? 0, total) == after.Value ? -total : null;
     }
 
     // The ids of the characters let later typing stay.
@@ -72,7 +64,4 @@ internal sealed class RevertDraft(TransactionDraft draft, TextIds ids)
         draft.Add(map, operation, counters: Literal.Map.Empty);
         _hasOperations = true;
     }
-
-    private static IEnumerable<Literal> ValuesOf(FeedChange change, string action, string name) =>
-        change.Operations.Where(each => each.Text("action") == action).Select(each => ((Literal.Map)each["value"]!)[name]).OfType<Literal>();
 }

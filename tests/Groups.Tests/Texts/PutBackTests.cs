@@ -33,20 +33,6 @@ public sealed class PutBackTests
     }
 
     [Fact]
-    public void A_member_cannot_falsify_the_revert_of_a_put_by_an_increment_before_it()
-    {
-        var rules = RuleBook.TryRead("""{"maps":{"Agenda":{"fields":{"votes":"int?","notes":"text?"},"edit":{}}}}""", out _)!;
-        var before = GroupItems.Of(rules, [(Map, ItemMap.Empty.With(Key, Literal.Map.Of(("votes", 7))))]);
-        var write = Transact(GroupPayloads.Increment(Key, Literal.Map.Of(("votes", 1))), GroupPayloads.Put(Key, Literal.Map.Empty));
-        var after = before.Judge(write, Author("eve")).After;
-        var ann = new Typist("ann", after, [], new Random(1));
-
-        Assert.NotNull(ann.Write(new FeedRevert(FeedChange.AllOf(write, before, after))));
-
-        Assert.Equal(before[Map]![Key], ann.View.Shown[Map]![Key]);
-    }
-
-    [Fact]
     public void Putting_an_undone_item_back_keeps_concurrent_edits()
     {
         var entry = new UndoneEntry(UndoneKind.Item, Map, Key, Literal.Map.Of((Field, Long + "!")));

@@ -216,8 +216,9 @@ internal sealed class ItemMap : MemberState
         return Literal.Map.FromSorted(sums);
     }
 
-    // Adding the doubles of two decimals would give 0.30000000000000004.
-    private static double? Sum(Literal? old, Literal amount, int format)
+    /// <summary>Returns a value after an increment, or null if that is not possible.</summary>
+    /// <remarks>Adding the doubles of two decimals would give 0.30000000000000004.</remarks>
+    public static double? Sum(Literal? old, Literal amount, int format = 2)
     {
         if (IsWhole(old) && IsWhole(amount)) return ((Literal.Number)old!).Value + ((Literal.Number)amount).Value;
         return format > 1 && RuleDecimals.UnitsOf(old) + RuleDecimals.UnitsOf(amount) is { } units ? RuleDecimals.ToStored(units) : null;

@@ -18,7 +18,9 @@ internal static class SavedTexts
             if (value.Text(field) is not { } saved || items[key]![field] is not Literal.String present || was?[field]?.Equals(present) == false) continue;
             var text = items.TextOf(key, field);
             var edit = TextEdits.FromSplices(text, LineComparison.Between(text.Text, saved));
-            if (edit.IsEmpty) continue;
+
+            // A member can cut a text into more runs than an edit can name. Its replacement has one run again.
+            if (edit.IsEmpty || edit.Steps > SharedText.DeletedRunsMax) continue;
             edits.Add(ids.Number(edit, text).ToPayload(key, field));
             (value, was) = (value.Without(field), was?.Without(field));
         }

@@ -29,7 +29,7 @@ internal static class TextEdits
     public static TextOperation Fit(TextOperation operation, SharedText now, SharedText? seen)
     {
         var known = TextRun.Merge(now.Runs);
-        var inserts = operation.Inserts;
+        var (inserts, end) = (operation.Inserts, now.Runs is [.., var last] ? last.End - 1 : 0);
 
         // New ids count up in the order of the anchors. Another order must not change them, because the editor goes on with them.
         if (inserts.Any(insert => AnchorFor(insert.Anchor) != insert.Anchor))
@@ -39,19 +39,18 @@ internal static class TextEdits
         long AnchorFor(long anchor)
         {
             if (anchor == 0 || TextRun.Common([new(anchor, 1)], known).Any()) return anchor;
-            var earlier = seen is null ? now.Runs : RunsUpTo(seen, anchor);
-            return TextRun.Common(earlier, known).Select(run => run.End - 1).LastOrDefault();
+            return seen is null ? end : TextRun.Common(RunsUpTo(seen, anchor), known).Select(run => run.End - 1).LastOrDefault();
         }
     }
 
     /// <summary>Returns an operation with these inserts and deletions in order. Inserts with one anchor are joined.</summary>
     public static TextOperation Of(IEnumerable<TextInsert> inserts, IEnumerable<TextRun> deletions)
     {
-        var joined = inserts.GroupBy(insert => insert.Anchor).Select(some => some.Aggregate(Concatenate));
+        var joined = inserts.GroupBy(insert => insert.Anchor).Select(Concatenate);
         return new(0, [.. joined.OrderBy(insert => insert.Anchor)], TextRun.Merge(deletions));
 
-        static TextInsert Concatenate(TextInsert one, TextInsert next) =>
-            new(one.Anchor, one.Text + next.Text, one.Runs is null ? null : [.. one.Runs, .. next.Runs!]);
+        static TextInsert Concatenate(IGrouping<long, TextInsert> some) =>
+            new(some.Key, string.Concat(some.Select(each => each.Text)), some.First().Runs is null ? null : [.. some.SelectMany(each => each.Runs!)]);
     }
 
     private static IEnumerable<TextRun> RunsUpTo(SharedText text, long id)
