@@ -61,6 +61,9 @@ internal sealed class BaseRenewal(GroupLogs logs, OwnKeys own, GroupReader reade
     /// <summary>The least work for which a base is written before its time. A newcomer's page needs about half a second for it.</summary>
     public const int WorkMin = 600;
 
+    /// <summary>The quiet transactions that count as one. An editor writes each second, and would otherwise cause a base every ten minutes.</summary>
+    public const int QuietPerTransaction = 8;
+
     // A base costs its author one upload of all items. This bounds that cost for each transaction.
     private const int ItemsPerTransaction = 32;
     private const int KeyWorkMin = 16, ReadersPerTransaction = 6, BytesMin = 1 << 20;
@@ -71,6 +74,7 @@ internal sealed class BaseRenewal(GroupLogs logs, OwnKeys own, GroupReader reade
     /// <summary>The chapters that a newcomer must read after the base. <c>Work</c> is measured in transactions.</summary>
     private readonly record struct Backlog(long Work, long Bytes)
     {
-        public Backlog With(ChapterLog log, int work) => new(Work + work + log.Transactions - log.QuietTransactions, Bytes + log.TransactionBytes);
+        public Backlog With(ChapterLog log, int work) =>
+            new(Work + work + log.Transactions - log.QuietTransactions + (log.QuietTransactions / QuietPerTransaction), Bytes + log.TransactionBytes);
     }
 }

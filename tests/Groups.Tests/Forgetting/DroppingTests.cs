@@ -150,6 +150,18 @@ public sealed class DroppingTests
     }
 
     [Fact]
+    public void Quiet_writes_bring_a_base_nearer()
+    {
+        for (int seat = 1; seat < BaseRenewal.WorkMin; seat++) Ann.Take($"{seat}");
+        _network.Wait(TimeSpan.FromMinutes(1));
+        Assert.Single(Relay.Roster.Bases);
+
+        for (int seat = 0; seat < BaseRenewal.QuietPerTransaction; seat++) Ann.TakeQuietly($"quiet {seat}");
+        _network.Wait(TimeSpan.FromMinutes(1));
+        Assert.Equal(2, Relay.Roster.Bases.Count);
+    }
+
+    [Fact]
     public void A_group_without_writes_gets_no_new_base()
     {
         UseFor(days: 100);
