@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Hhs.Groups;
 
 /// <summary>Answers a <see cref="FeedQuery"/> by reading the kept chapters again, as far as <see cref="GroupReader"/> has read them.</summary>
@@ -8,6 +10,7 @@ namespace Hhs.Groups;
 internal sealed class FeedReader
 {
     private readonly GroupParts _parts;
+    private readonly RecentCache<ChapterPlace, StrongBox<TimeSpan>> _awaited = new(AwaitedMax);
     private RecentCache<ChapterPlace, Checkpoint> _checkpoints = new(CheckpointsMax);
 
     public FeedReader(GroupParts parts)
@@ -27,7 +30,8 @@ internal sealed class FeedReader
         if (HasRead(after.Place)) return ReadAfter(after, only);
 
         // The position is undone, or comes from a device that is ahead of this one.
-        return _parts.Reader.IsCurrent && _parts.Sync.IsLevelWithSealer ? GapAt(Present(), only) : new([], query.After, FeedNext.AfterSync);
+        bool isUndone = _parts.Reader.IsCurrent && _parts.Sync.IsLevelWithSealer && !MayArrive(after.Place);
+        return isUndone ? GapAt(Present(), only) : new([], query.After, FeedNext.AfterSync);
     }
 
     private Roster Roster => _parts.Logs.Roster;
@@ -37,6 +41,14 @@ internal sealed class FeedReader
     private bool HasRead(ChapterPlace? place) =>
         place is not null && Roster.FindChapter(place.ChapterId) is { } chapter && _parts.Logs.Chapters.Reaches(chapter, place)
         && OrderOf(place) <= OrderOf(Final.Place);
+
+    // A device counts as level while a block is on its way, which another device may have read already.
+    private bool MayArrive(ChapterPlace place)
+    {
+        if (Roster.FindChapter(place.ChapterId) is not null && OrderOf(place) <= OrderOf(Final.Place)) return false;
+        if (_awaited.Find(place) is not { } deadline) _awaited.Set(place, deadline = new(_parts.Environment.Elapsed() + ArrivalTimeout));
+        return _parts.Environment.Elapsed() < deadline.Value;
+    }
 
     // Reading continues with the oldest kept state. If no number has risen since the position, nothing was missed.
     private FeedPage ReadFrom(Chapter first, FeedPosition? dropped, FeedItem? only)
@@ -111,7 +123,9 @@ internal sealed class FeedReader
     // A place of a chapter that the line has lost comes before all others.
     private long OrderOf(ChapterPlace place) => ((long)(Roster.FindChapter(place.ChapterId)?.Index ?? -1) << 32) + place.Count;
 
-    private const int CheckpointsMax = 16;
+    private const int CheckpointsMax = 16, AwaitedMax = 256;
+
+    private static readonly TimeSpan ArrivalTimeout = TimeSpan.FromSeconds(5);
 
     private sealed record Checkpoint(ChapterPlace Place, GroupState State, UInt128 Sum)
     {

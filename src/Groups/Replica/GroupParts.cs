@@ -5,7 +5,7 @@ internal sealed class GroupParts
 {
     public GroupParts(GroupLogs logs, IWriteObserver observer, GroupEnvironment environment)
     {
-        Logs = logs;
+        (Logs, Environment) = (logs, environment);
         Own = new(logs, environment);
         Secrets = new(logs, Own);
         Seeds = new(logs, Secrets, environment);
@@ -46,6 +46,8 @@ internal sealed class GroupParts
     }
 
     public GroupLogs Logs { get; }
+
+    public GroupEnvironment Environment { get; }
 
     public OwnKeys Own { get; }
 

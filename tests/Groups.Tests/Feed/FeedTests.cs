@@ -111,6 +111,25 @@ public sealed class FeedTests
     }
 
     [Fact]
+    public void A_position_whose_block_is_on_its_way_gives_no_gap_and_one_that_does_not_arrive_gives_one()
+    {
+        TestNode[] devices = [_network.Join("bob1"), _network.Join("cy1")];
+        _network.Settle();
+        Ann.Take("a");
+        while (devices.All(device => device.FinalSeats.Count == 0)) Assert.True(_network.DeliverOne());
+        var (ahead, behind) = (devices.Single(device => device.FinalSeats.Count == 1), devices.Single(device => device.FinalSeats.Count == 0));
+        var (reader, position) = (new FeedReader(behind.Replica.Parts), FeedPosition.TryParse(Read(ahead, after: null)[0].Position)!);
+        string lost = $"{position with { Place = position.Place with { Count = position.Place.Count + 1 } }}";
+        Assert.True(behind.Replica.Sync.IsLevelWithSealer);
+
+        Assert.All([$"{position}", lost], after => Assert.Equal(FeedNext.AfterSync, Assert.Single(PagesOf(reader, after)).Next));
+        _network.Wait(TimeSpan.FromMinutes(1));
+
+        Assert.Empty(PagesOf(reader, $"{position}").SelectMany(page => page.Writes));
+        Assert.Equal(["gap +a"], PagesOf(reader, lost).SelectMany(page => page.Writes).Select(Describe));
+    }
+
+    [Fact]
     public void An_undone_position_gives_a_gap_with_the_present_items()
     {
         var bob = _network.Join("bob1");
