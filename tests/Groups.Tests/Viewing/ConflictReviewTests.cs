@@ -70,6 +70,25 @@ public sealed class ConflictReviewTests
         for (int attempt = 0; attempt < 2; attempt++) Assert.Contains("does not hold", _group.RefusalOf(retry).Why.Detail, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void In_format_1_a_retry_renews_more_conditions_than_a_transaction_can_list()
+    {
+        _group.View.Format = 1;
+        string[] keys = [.. Enumerable.Range(0, 100).Select(number => $"pen{number}")];
+        _group.Seal(Shop.Transact(Shop.Stock, [.. keys.Select(key => GroupPayloads.Put(key, Literal.Map.Of(("n", 1))))]));
+        var draft = new TransactionDraft(_group.View.Show().Settlement, [], isReviewed: true);
+        foreach (string key in keys) draft.Add(Shop.Stock, GroupPayloads.Put(key, Literal.Map.Of(("n", 2))), Literal.Map.Empty);
+        var retry = SpacePayloads.Resolve(_group.Write(draft.ToPayload()), isRetried: true);
+        _group.Seal(Shop.Put("pen99", 3));
+        _group.SealPending();
+
+        Assert.Contains("'pen99' has n = 3, and you wrote 2", _group.RefusalOf(retry).Why.Detail, StringComparison.Ordinal);
+        _group.Write(retry);
+        _group.SealPending();
+
+        Assert.All(keys, key => Assert.Equal(Literal.Map.Of(("n", 2)), _group.Final[Shop.Stock]![key]));
+    }
+
     [Theory]
     [InlineData(1), InlineData(2)]
     public void An_addition_does_not_replace_another_members_item(int format)

@@ -16,7 +16,8 @@ internal static class SeenConditions
     {
         if (transaction.Text(GuardedObject.Nonce) is not { } nonce || !nonce.StartsWith(Prefix, StringComparison.Ordinal)) return null;
         if (!int.TryParse(nonce.AsSpan(Prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out int count)) return null;
-        Literal.Map[] seen = [.. ((Literal.Array)transaction["require"]!).Items.ToArray().TakeLast(count).Cast<Literal.Map>()];
+        var last = ((Literal.Array)transaction["require"]!).Items.ToArray().TakeLast(count).Cast<Literal.Map>();
+        var seen = last.SelectMany(condition => (condition["allOf"] as Literal.Array)?.Items.ToArray() ?? [condition]).Cast<Literal.Map>();
         var byMap = seen.ToLookup(condition => condition.Text("member"));
         return account with
         {

@@ -83,9 +83,9 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
     {
         var plain = SpacePayloads.Transact(require, _operations, isReviewed);
         if (_counterConditions.Count + _itemConditions.Count + _seenConditions.Count == 0) return plain;
-        Literal[] added = [.. ConditionsThatFit(plain)];
-        int seen = added.Intersect(_seenConditions).Except(_counterConditions.Concat(_itemConditions)).Count();
-        return SeenConditions.Mark(plain.With("require", new Literal.Array([.. require, .. added])), seen);
+        var added = ConditionsThatFit(plain);
+        var all = new Literal.Array([.. require, .. added.Select(each => each.Condition)]);
+        return SeenConditions.Mark(plain.With("require", all), added.Count(each => each.IsSeen));
     }
 
     /// <summary>Returns the properties whose values differ from those of an item. A null property and a missing one are the same.</summary>
@@ -205,24 +205,30 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
     }
 
     // The added conditions never make a transaction too large. Those that do not fit are left out.
-    private IEnumerable<Literal> ConditionsThatFit(Literal.Map plain)
+    private List<(Literal Condition, bool IsSeen)> ConditionsThatFit(Literal.Map plain)
     {
         int bytesLeft = Math.Min(Limits.ConditionBytesMax - SizeOf(plain["require"]!), MemberView.OperationBytesMax - SizeOf(plain));
-        List<Literal> fitting = [];
+        List<(Literal Condition, bool IsSeen)> fitting = [];
+        HashSet<Literal> lasting = [.. _counterConditions, .. _itemConditions];
         foreach (var condition in _counterConditions.Concat(_itemConditions).Concat(_seenConditions).Distinct())
         {
             int size = SizeOf(condition) + GroupingBytes;
             LacksConditions |= size > bytesLeft;
             if (size > bytesLeft) continue;
             bytesLeft -= size;
-            fitting.Add(condition);
+            fitting.Add((condition, !lasting.Contains(condition)));
         }
         int places = Limits.TransactionConditionsMax - require.Count;
         if (fitting.Count <= places) return fitting;
-        int partsEach = fitting.Any(condition => ((Literal.Map)condition).Has("anyOf")) ? 1 + Alternatives : 1;
+        int partsEach = fitting.Any(each => ((Literal.Map)each.Condition).Has("anyOf")) ? 1 + Alternatives : 1;
         int perGroup = (Limits.ConditionPartsMax - 1) / partsEach;
-        LacksConditions |= fitting.Count > places * perGroup;
-        return fitting.Chunk(perGroup).Select(parts => Literal.Map.Of(("allOf", new Literal.Array(parts)))).Take(places);
+
+        // A retry renews only the seen values, so those get groups of their own.
+        var groups = fitting.GroupBy(each => each.IsSeen, each => each.Condition)
+            .SelectMany(kind => kind.Chunk(perGroup), (kind, parts) => ((Literal)Literal.Map.Of(("allOf", new Literal.Array(parts))), kind.Key))
+            .ToList();
+        LacksConditions |= groups.Count > places;
+        return [.. groups.Take(places)];
     }
 
     // Returns null if a condition can name none of the properties.
