@@ -30,6 +30,25 @@ public class SyncMessageTests
     }
 
     [Fact]
+    public void A_payload_message_is_decoded_as_in_the_release()
+    {
+        var literals = JsonNode.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Vectors", "v0.1.0-literals.json")))!["literals"]!.AsArray();
+        Assert.NotEmpty(literals);
+        Assert.All(literals, vector =>
+        {
+            string text = (string)vector!["text"]!;
+            string json = $$"""{"type":"payload-msg","requestId":"a1","sequence":0,"hash":"{{One}}","payload":{{text}}}""";
+            var payload = SyncMessage.TryDecode(Encoding.UTF8.GetBytes(json), out var message, out _) ? ((SyncMessage.PayloadMsg)message).Payload : null;
+
+            // The reader does not know an object's rules, so the admission checks their bounds. A lone surrogate in a string is read as U+FFFD.
+            bool passes = payload is not null && PayloadBounds.Check(payload, RuleSet.Newest.DepthMax, RuleSet.Newest.RefusesLoneSurrogates) is null;
+            bool isUnchanged = payload is not Literal.String { Value: ['\uFFFD', ..] };
+            Assert.Equal((bool)vector["messageDecodes"]!, passes && isUnchanged);
+            if (passes && isUnchanged) Assert.Equal((string)vector["hash"]!, $"{ContentHash.Of(CanonicalJson.Write(payload!, Spelling.Rfc8785))}");
+        });
+    }
+
+    [Fact]
     public void Entry_headers_in_captured_sync_messages_match_their_hashes()
     {
         var batches = Captured().Select(m => Decode(m.ToJsonString(Relaxed))).OfType<SyncMessage.HeaderBatch>().ToArray();
