@@ -26,6 +26,7 @@ public sealed class ListTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await SearchAsync(ann);
         await DrawFarItemsLateAsync(ann);
         await UseAgendaAsync(ann, bob);
+        await ReturnAfterAMonthAsync(ann, bob);
         Assert.Equal("A|This part of the page has failedNo|B", await ann.Page.EvaluateExpressionAsync<string>("drawFailingSection()"));
     }
 
@@ -106,6 +107,23 @@ public sealed class ListTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await ann.SeesAsync("Bob moved");
         await ann.SeesAsync("Ann added");
         await ann.SpeaksPlainlyAsync();
+    }
+
+    // The reply is the oldest of the new items.
+    private static async Task ReturnAfterAMonthAsync(Neighbour ann, Neighbour bob)
+    {
+        await bob.RunAsync<object>("""
+            const [replyTo] = (await space.map('Posts').find({ where: { text: 'Topic 1.' } })).keys(), start = Date.now();
+            const post = (index, text, replyTo) => ['Posts', 'put', `n${index}:${me}`, { by: me, at: start + index, text, replyTo }];
+            const posts = [post(0, 'An old matter', replyTo), ...Array.from({ length: 104 }, (_, index) => post(1 + index, `News ${index}.`, null))];
+            while (posts.length > 0) await space.transact({ do: posts.splice(0, 35) });
+            """);
+        await ann.UntilAsync("() => document.querySelector('nav a').dataset.count === '99+'");
+        await ann.OpenAsync("Forum");
+        await ann.SeesAsync("News 103.");
+        await ann.UntilAsync("() => threadOf('Topic 1.')?.querySelector('[data-new]') && threadOf('News 64.')?.matches('[data-new]')");
+        await ann.TypeAsync("Search", "News 0.");
+        await ann.UntilAsync("() => threadOf('News 0.')?.matches('[data-new]')");
     }
 
     private const string Helpers = """

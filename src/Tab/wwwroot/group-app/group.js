@@ -4,6 +4,7 @@ import { transact, watchedMap } from './edits.js';
 import { latest, list } from './list.js';
 import { displayNames, Nameless } from './names.js';
 import { changesAnything, isEqual } from './operations.js';
+import { compareNames } from './queries.js';
 import { isOldFormat, whenFollowed } from './upgrade.js';
 
 /** @import { Access, Group as LibraryGroup, GroupStatus, GroupMap, SpaceTransaction } from '../hhs.js' */
@@ -77,7 +78,7 @@ export class Group {
     this.canSend = this.isOnline && !status.troubles.some(isFull);
     this.#cache = {};
     this.#names = displayNames(this);
-    this.members.sort((one, other) => this.nameOf(one.person).localeCompare(this.nameOf(other.person)));
+    this.members.sort((one, other) => compareNames(this.nameOf(one.person), this.nameOf(other.person)));
   }
 
   /**

@@ -2,14 +2,19 @@
 import { listItemsAround } from './dom.js';
 import { draftIdsOf, loadDraft } from './draft-storage.js';
 import { writtenItems } from './edits.js';
-import { newItems } from './news.js';
-import { matches, sorted } from './queries.js';
+import { isNew, newItems } from './news.js';
+import { isSortedByName, matches, sorted } from './queries.js';
 
 /** @import { Query } from '../hhs.js' */
 /** @import { Group } from './group.js' */
 /** @import { Entry } from './news.js' */
 /** @typedef {Query<any> & { search?: string[], replies?: string }} ListQuery */
-/** @typedef {{ above: Entry[], page: Entry[], below: Entry[], hasMore: boolean }} Choice The item of a removed thread is null. */
+/** @typedef {{ above: Entry[], page: Entry[], below: Entry[], hasMore: boolean, length: number }} Choice The item of a removed thread is null. */
+
+/** Only the page can sort names, so it reads this many. In a longer list, further ones come into their places as the user pages on. */
+const NamesMax = 2000;
+/** A page doubles while new items follow it, until it has this length. So many more can stand below it. */
+const NewMax = 40;
 
 /** @type {Map<string, Entry[]>} The results of each map's search. A thread's own list shows the replies among them. */
 const results = new Map();
@@ -22,25 +27,32 @@ const results = new Map();
  * @param {string} words The text to search for, if any.
  * @returns {Promise<Choice>}
  */
-export async function chooseItems(group, map, { search, replies, ...query }, length, words) {
+export async function chooseItems(group, map, listQuery, length, words) {
+  const { search, replies, ...query } = listQuery;
   const where = replies && !words ? { ...query.where, [replies]: null } : query.where;
   if (group.onlyItems) {
     const page = (await read(group, map, keysIn(map, group.onlyItems))).filter(([, item]) => item && matches(item, where));
-    return { above: [], page, below: [], hasMore: false };
+    return { above: [], page, below: [], hasMore: false, length };
   }
   const filters = search && words ? search.map(property => ({ ...where, [property]: { $contains: words } })) : [where];
-  const lists = await Promise.all(filters.map(filter => group.map(map).find({ ...query, where: filter, take: length + 1 })));
-  const found = lists.length === 1 ? [...lists[0]] : sorted([...new Map(lists.flatMap(items => [...items]))], query);
+  const isByName = isSortedByName(query), take = length + (isByName ? NamesMax : 1);
+  const lists = await Promise.all(filters.map(filter => group.map(map).find({ ...query, where: filter, take })));
+  const found = lists.length === 1 && !isByName ? [...lists[0]] : sorted([...new Map(lists.flatMap(items => [...items]))], query);
   const first = found.slice(0, length), hasMore = found.length > length;
   if (search) results.set(map, words ? first : []);
-  if (words) return { above: [], page: replies ? await threadsOf(group, map, replies, first) : first, below: [], hasMore };
+  if (words) return { above: [], page: replies ? await threadsOf(group, map, replies, first) : first, below: [], hasMore, length };
 
+  const isNextNew = isNew(group, map, found[length]?.[1]);
+  if (isNextNew && length < NewMax) return chooseItems(group, map, listQuery, 2 * length, words);
   const page = replies ? await withRemovedThreads(group, map, replies, first, hasMore) : first;
-  if (!hasMore) return { above: [], page, below: [], hasMore };
-  const below = without(sorted((await wantedItems(group, map)).filter(([, item]) => matches(item, where)), query), page);
+  if (!hasMore) return { above: [], page, below: [], hasMore, length };
+
+  const offPage = (/** @type {Entry[]} */ entries) => without(entries, page).filter(([, item]) => item === null || matches(item, where));
+  const news = isNextNew ? [] : offPage([...newItems(map)]).slice(0, NewMax);   // "Show more" leads to those that follow the page
+  const below = sorted([...new Map([...offPage(await wantedItems(group, map)), ...news])], query);
   const answered = replies ? await threadsOf(group, map, replies, [...newItems(map)].filter(([, item]) => item[replies])) : [];
-  const above = without(answered, page).filter(([, item]) => item === null || matches(item, where));
-  return { above, page, below: without(below, above), hasMore };
+  const above = offPage(answered).filter(([, item]) => !isNew(group, map, item));
+  return { above, page, below: without(below, above), hasMore, length };
 }
 
 /**
@@ -54,13 +66,13 @@ export function keysInUse(group, map) {
 }
 
 /**
- * The items that are new, found, in use, or just written by the user.
+ * The items that are found, in use, or just written by the user.
  * @param {Group} group
  * @param {string} map
  */
 async function wantedItems(group, map) {
   const own = await read(group, map, [...keysInUse(group, map), ...keysIn(map, writtenItems())]);
-  return [...new Map([...results.get(map) ?? [], ...newItems(map), ...own.filter(([, item]) => item)])];
+  return [...results.get(map) ?? [], ...own.filter(([, item]) => item)];
 }
 
 /**

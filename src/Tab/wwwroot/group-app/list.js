@@ -5,7 +5,7 @@ import { afterDrawing, redraw } from './drawing.js';
 import { farElements, unchanged } from './far-items.js';
 import { takesFocus } from './focus.js';
 import { chooseItems, keysInUse } from './list-items.js';
-import { ClockToleranceMs, newItems } from './news.js';
+import { ClockToleranceMs, isNew } from './news.js';
 import { withoutIds } from './sentences.js';
 
 /** @import { Group } from './group.js' */
@@ -30,9 +30,8 @@ addEventListener('hashchange', () => lengths.clear());
  */
 export async function list(group, map, query, draw, emptyText, id = JSON.stringify([map, query])) {
   const pageSize = query.take ?? PageSize;
-  const length = lengths.get(id) ?? pageSize;
   const words = query.search && !group.onlyItems ? searchedText(id) : '';
-  const { above, page, below, hasMore } = await chooseItems(group, map, query, length, words);
+  const { above, page, below, hasMore, length } = await chooseItems(group, map, query, lengths.get(id) ?? pageSize, words);
   if (page.length === 0 && !words) return emptyText ? [await h('p.empty', {}, emptyText)] : [];
 
   const far = length > pageSize ? farElements(id) : new Map();
@@ -43,14 +42,14 @@ export async function list(group, map, query, draw, emptyText, id = JSON.stringi
     if (far.has(key)) return unchanged(far.get(key));
     const element = await drawItem(group, map, key, item, draw);
     Object.assign(element.dataset, { key, list: id });
-    element.toggleAttribute('data-new', newItems(map).has(key));
+    element.toggleAttribute('data-new', isNew(group, map, item));
     return element;
   }
 
   const elements = [
     query.search && searchField(id),
     page.length === 0 && h('p.empty', { role: 'status' }, 'Nothing was found.'),
-    ...[...above, ...byName(page, query)].map(drawEntry),
+    ...[...above, ...page].map(drawEntry),
     hasMore && button('Show more', () => extend(id, length + pageSize)),
     ...below.map(drawEntry),
   ];
@@ -119,18 +118,8 @@ function extend(id, length) {
   });
 }
 
-/**
- * The library sorts all capitals before the small letters.
- * @param {Entry[]} page
- * @param {ListQuery} query
- */
-function byName(page, { orderBy }) {
-  if (orderBy !== 'name' && orderBy !== 'title') return page;
-  return [...page].sort(([, one], [, other]) => String(one[orderBy]).localeCompare(String(other[orderBy])));
-}
-
 /** @param {string} id */
-function searchField(id) {
+export function searchField(id) {
   const oninput = () => {
     lengths.delete(id);
     redraw();
@@ -142,7 +131,7 @@ function searchField(id) {
  * The field itself has the text, so the user can begin on the stored screen.
  * @param {string} id
  */
-function searchedText(id) {
+export function searchedText(id) {
   const field = document.querySelector(`.search[data-key="${CSS.escape(id)}"]`);
   return field instanceof HTMLInputElement ? field.value.trim() : '';
 }

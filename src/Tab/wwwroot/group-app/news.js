@@ -1,15 +1,18 @@
 // Finds the items that others have added since the user last had their screen open.
-// A note has the times of a map's newest items that she has seen. One time would not do, because an item that was written offline arrives late.
+// A note has the times of a map's newest items that she has seen, and all older ones count as seen.
+// One time would not do, because an item that was written offline arrives late.
 import { readNote, writeNote } from './notes.js';
 
 /** @import { Group } from './group.js' */
 /** @typedef {[key: string, item: any]} Entry */
 
-/** Only so many of a map's newest items can be new. */
-const RecentMax = 50;
+const NotedTimes = 50;
+const CountMax = 99;
+/** A list seeks out so many new items. It marks further ones when the user pages to them. */
+const SoughtMax = 1000;
 export const ClockToleranceMs = 10 * 60_000;
 
-/** @type {{ screen: string, maps: Map<string, Map<string, any>> }} The items that stay marked until the user opens another screen. */
+/** @type {{ screen: string, maps: Map<string, { seen: number[], items: Map<string, any> }> }} The marks stay until the user opens another screen. */
 let marked = { screen: '', maps: new Map() };
 
 /**
@@ -17,55 +20,56 @@ let marked = { screen: '', maps: new Map() };
  * @param {string} map
  * @returns {Map<string, any>}
  */
-export const newItems = map => marked.maps.get(map) ?? new Map();
-
-/**
- * Call it before each drawing.
- * @param {Group} group
- * @param {Record<string, string>} maps By the titles of their screens.
- * @param {string} openScreen
- * @returns {Promise<Record<string, number>>} The number of new items of each other screen.
- */
-export async function readNews(group, maps, openScreen) {
-  if (marked.screen !== openScreen) marked = { screen: openScreen, maps: new Map() };
-  const counts = Object.entries(maps).map(async ([screen, map]) => {
-    const recent = await recentItems(group, map);
-    if (!recent) return [screen, 0];
-    const unseen = unseenAmong(group, map, recent, screen === openScreen && !document.hidden);
-    if (screen !== openScreen) return [screen, unseen.length];
-    marked.maps.set(map, new Map(recent.filter(entry => unseen.includes(entry) || newItems(map).has(entry[0]))));
-    return [screen, 0];
-  });
-  return Object.fromEntries(await Promise.all(counts));
-}
+export const newItems = map => marked.maps.get(map)?.items ?? new Map();
 
 /**
  * @param {Group} group
  * @param {string} map
- * @returns {Promise<Entry[] | null>} Null if the map cannot be read. The page also works without news.
+ * @param {any} item
  */
-async function recentItems(group, map) {
-  try {
-    return [...await group.map(map).find({ where: { at: { $lte: Date.now() + ClockToleranceMs } }, orderBy: { at: 'desc' }, take: RecentMax })];
-  } catch (failure) {
-    console.error(failure);
-    return null;
-  }
+export function isNew(group, map, item) {
+  const seen = marked.maps.get(map)?.seen;
+  return Boolean(seen && item && isUnseen(group, seen, item));
+}
+
+/**
+ * Call it before each drawing. The page also works without news.
+ * @param {Group} group
+ * @param {Record<string, string>} maps By the titles of their screens.
+ * @param {string} openScreen
+ * @returns {Promise<Record<string, number | string>>} The number of new items of each other screen.
+ */
+export async function readNews(group, maps, openScreen) {
+  if (marked.screen !== openScreen) marked = { screen: openScreen, maps: new Map() };
+  const counts = Object.entries(maps).map(async ([screen, map]) => [screen, await readMap(group, map, screen === openScreen).catch(console.error)]);
+  return Object.fromEntries(await Promise.all(counts));
 }
 
 /**
  * Nothing is new at the first visit.
  * @param {Group} group
  * @param {string} map
- * @param {Entry[]} recent
- * @param {boolean} isSeenNow
+ * @param {boolean} isOpen
  */
-function unseenAmong(group, map, recent, isSeenNow) {
-  /** @type {number[] | null} */
-  const seen = readNote(group, `seen ${map}`);
-  const times = recent.map(([, { at }]) => at);
-  if (seen === null || (isSeenNow && seen.join() !== times.join())) writeNote(group, `seen ${map}`, times);
-  if (seen === null) return [];
-  const oldest = seen[RecentMax - 1] ?? -Infinity;
-  return recent.filter(([, { by, at }]) => by !== group.me && at > oldest && !seen.includes(at));
+async function readMap(group, map, isOpen) {
+  /** @type {(where: object, take: number) => Promise<Entry[]>} */
+  const newest = async (where, take) => [...await group.map(map).find({ where, orderBy: { at: 'desc' }, take })];
+
+  const recent = await newest({ at: { $lte: Date.now() + ClockToleranceMs } }, NotedTimes);
+  const times = recent.map(([, { at }]) => at), noted = readNote(group, `seen ${map}`);
+  if (!noted || (isOpen && !document.hidden && noted.join() !== times.join())) writeNote(group, `seen ${map}`, times);
+
+  const seen = marked.maps.get(map)?.seen ?? noted ?? times;
+  const gap = { $gt: oldestOf(seen), $lte: oldestOf(times) };
+  const older = gap.$gt < gap.$lte ? await newest({ at: gap, by: { $ne: group.me } }, NotedTimes + (isOpen ? SoughtMax : CountMax + 1)) : [];
+  const items = new Map([...recent, ...older].filter(([, item]) => isUnseen(group, seen, item)));
+  if (!isOpen) return items.size > CountMax ? `${CountMax}+` : items.size;
+  marked.maps.set(map, { seen, items });
+  return 0;
 }
+
+/** @param {number[]} times */
+const oldestOf = times => times[NotedTimes - 1] ?? Number.MIN_SAFE_INTEGER;
+
+/** @type {(group: Group, seen: number[], item: { by: string, at: number }) => boolean} */
+const isUnseen = ({ me }, seen, { by, at }) => by !== me && at > oldestOf(seen) && at <= Date.now() + ClockToleranceMs && !seen.includes(at);

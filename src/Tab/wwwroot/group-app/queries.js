@@ -3,6 +3,9 @@
 /** @import { Query } from '../hhs.js' */
 /** @import { Entry } from './news.js' */
 
+/** The library sorts all capitals before the small letters, and accents last. */
+export const compareNames = new Intl.Collator(undefined, { numeric: true }).compare;
+
 /** @type {Record<string, (value: any, operand: any) => boolean>} */
 const Comparisons = {
   $contains: (value, operand) => String(value).toLowerCase().includes(operand.toLowerCase()),
@@ -33,15 +36,23 @@ export function matches(item, where = {}) {
  * @param {Entry[]} entries
  * @param {Query<any>} query
  */
-export function sorted(entries, { orderBy }) {
-  const [order] = [orderBy].flat();
-  if (!order) return entries;
-  const [path, direction] = typeof order === 'string' ? [order, 'asc'] : Object.entries(order)[0];
-  const sign = direction === 'desc' ? -1 : 1;
+export function sorted(entries, query) {
+  const [path, direction] = firstOrderOf(query);
+  if (!path) return entries;
+  const sign = direction === 'desc' ? -1 : 1, isByName = isSortedByName(query);
   return [...entries].sort((...pair) => {
     const [one, other] = pair.map(([, item]) => valueAt(item, path));
-    return sign * (Number(one > other) - Number(one < other));
+    return sign * (isByName ? compareNames(one ?? '', other ?? '') : Number(one > other) - Number(one < other));
   });
+}
+
+/** @param {Query<any>} query */
+export const isSortedByName = query => /(name|title)$/i.test(firstOrderOf(query)[0]);
+
+/** @param {Query<any>} query */
+function firstOrderOf({ orderBy }) {
+  const [order = ''] = [orderBy].flat();
+  return typeof order === 'string' ? [order, 'asc'] : Object.entries(order)[0];
 }
 
 /** @type {(item: any, path: string) => any} */
