@@ -16,7 +16,10 @@ namespace Hhs.Peer;
 internal static class AttachmentCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
-        [Idempotent("attachment.status", StatusAsync), Idempotent("attachment.fetchMax", SetFetchMax), Idempotent("attachment.free", FreeAsync)];
+    [
+        Idempotent("attachment.status", StatusAsync), Idempotent("attachment.missing", CountMissingAsync),
+        Idempotent("attachment.fetchMax", SetFetchMax), Idempotent("attachment.free", FreeAsync),
+    ];
 
     /// <summary>Adds a file with the call's <c>name</c>, <c>type</c> and <c>keepMetadata</c>, and returns the reference to the attachment.</summary>
     /// <param name="call">The arguments.</param>
@@ -93,6 +96,12 @@ internal static class AttachmentCalls
     {
         var (localBytes, isElsewhere) = await call.Peer.AttachmentReader.StatusAsync(AttachmentOf(call), default).ConfigureAwait(false);
         return Literal.Map.Of(("here", localBytes), ("isElsewhere", isElsewhere));
+    }
+
+    private static async Task<Literal> CountMissingAsync(CallArguments call)
+    {
+        var (count, overLimit) = await call.Peer.Attachments.CountDownloadsAsync().ConfigureAwait(false);
+        return Literal.Map.Of(("count", count), ("overLimit", overLimit));
     }
 
     private static async Task<Literal> FreeAsync(CallArguments call)

@@ -32,6 +32,7 @@ internal static class PersonCalls
             await Devices(call).NameAsync(call.Key("key"), call.Text("name")).ConfigureAwait(false);
             return CallResults.Null;
         }),
+        Idempotent("person.noteUse", call => CallResults.DoneAsync(NoteUseAsync(call))),
         Once("person.name", call => CallResults.DoneAsync(call.Peer.KeyUpkeep.Notes.NameAsync(call.Key("key"), call.Text("name")))),
         Idempotent("person.newWords", _ => Task.FromResult<Literal>(RecoveryPhraseWords.New())),
         Idempotent("person.useNewWords", async call =>
@@ -42,8 +43,15 @@ internal static class PersonCalls
         }),
     ];
 
-    private static Literal DeviceToJson(OwnDevice device) =>
-        Literal.Map.Of(("key", device.Key.ToString()), ("name", CallResults.OrNull(device.Name)), ("isThis", device.IsThis), ("isRemoved", device.IsRemoved));
+    private static Task NoteUseAsync(CallArguments call)
+    {
+        var use = new DeviceUse(call.Peer.Time.GetUtcNow().ToUnixTimeSeconds(), call.Flag("isSignOut"));
+        return use.WriteAsync(call.Peer.PrivateIndex.Home, Person(call).GetOrCreate().Card.Device.KeyId);
+    }
+
+    private static Literal DeviceToJson(OwnDevice device) => Literal.Map.Of(
+        ("key", device.Key.ToString()), ("name", CallResults.OrNull(device.Name)), ("isThis", device.IsThis), ("isRemoved", device.IsRemoved),
+        ("usedAt", device.LastUse is { } use ? (Literal)(1000 * use.At) : CallResults.Null), ("isSignedOut", device.LastUse is { IsSignOut: true }));
 
     private static Literal OutcomeToJson(NewWordsOutcome outcome) => Literal.Map.Of(
         ("id", CallResults.Of(outcome.Id)), ("name", CallResults.OrNull(outcome.Name)),

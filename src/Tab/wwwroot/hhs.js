@@ -224,6 +224,8 @@ class Hhs {
   url(attachment, options) { return this.#attachments.url(attachment, options); }
   blob(attachment, options) { return this.#attachments.blob(attachment, options); }
   attachment(attachment) { return this.#attachments.status(attachment); }
+  missingAttachments() { return this.#link.call('attachment.missing'); }
+  async setFetchMax(bytes) { await setFetchMax(this.#link, bytes); }
   freeAttachments() { return this.#attachments.free(); }
 
   namePerson(keyId, name) { return this.#link.call('person.name', { key: keyId, name }); }
@@ -237,6 +239,7 @@ class Hhs {
   removeDevice(words, keyId) { return this.#link.call('person.removeDevice', { words, key: keyId }); }
   devices() { return this.#link.call('person.devices'); }
   nameDevice(keyId, name) { return this.#link.call('person.nameDevice', { key: keyId, name: normal(name) }); }
+  noteUse(options) { return this.#link.call('person.noteUse', knownOptions(options, ['isSignOut'])); }
   newWords() { return this.#link.call('person.newWords'); }
   useNewWords(words, options) { return this.#link.call('person.useNewWords', { ...options, words }); }
 

@@ -55,8 +55,9 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             const [one, same] = await Promise.all([h.url(page), h.url({ ...page }, { preview: true })]), empty = await a.attach(new Blob([]));
             const codes = await Promise.all([h.attach('text'), h.attach(file, { name: '' }), h.url({}), h.blob({ ...page, size: 2 ** 26 + 1 }), h.blob({ ...page, key: empty.key }),
               h.attach(file, { signal: AbortSignal.abort({ code: 'aborted' }) })].map(call => call.catch(refused => refused.code)));
-            return [file.type, /^a.?\.html$/.test(file.name) && !file.name.includes('\u202e'), await (await fetch(one)).text(), one === same, await h.attachment(page), (await a.blob(empty)).size, (await a.freeAttachments()).count, codes.join()];
-            """, """["application/octet-stream",true,"<script>",true,{"here":8,"isElsewhere":false},0,0,"InvalidOperation,InvalidOperation,InvalidOperation,OverLimit,BadCiphertext,aborted"]"""),
+            return [file.type, /^a.?\.html$/.test(file.name) && !file.name.includes('\u202e'), await (await fetch(one)).text(), one === same, await h.attachment(page), (await a.blob(empty)).size, (await a.freeAttachments()).count,
+              await a.setFetchMax(10 << 20) ?? await a.missingAttachments(), codes.join()];
+            """, """["application/octet-stream",true,"<script>",true,{"here":8,"isElsewhere":false},0,0,{"count":0,"overLimit":0},"InvalidOperation,InvalidOperation,InvalidOperation,OverLimit,BadCiphertext,aborted"]"""),
         ("ReplicatedObject", """
             const team = await h.capabilities('team of all', { capabilities: ['write'] });
             const it = await h.register('governed', { governedBy: team.id, requires: { set: 'write' } });
@@ -119,9 +120,11 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             const copy = await a.map('notes', { private: true });
             const seen = [copy.id === moved.movedTo, (await notes.status()).movedTo[0] === copy.id, moved.oldWordsOpen, await copy.get('k'),
               (await copy.members()).map(m => m.name).filter(Boolean), (await a.devices()).map(d => d.name), await notes.put('k', 'tea').catch(e => e.code)];
+            await a.noteUse({ isSignOut: true });
+            seen.push((await a.devices()).map(d => d.usedAt > 1e12 && d.isSignedOut));
             await Promise.all([a.close(), b.close()]);
             return seen;
-            """, """[true,true,false,"milk",["Bob"],["tablet"],"InvalidOperation"]"""),
+            """, """[true,true,false,"milk",["Bob"],["tablet"],"InvalidOperation",[true]]"""),
         ("ReplicatedMap", """
             const it = await h.map('map');
             const key = await it.add({ title: 'milk', done: false });

@@ -189,6 +189,15 @@ internal sealed class AttachmentManager : IAttachmentManager
     /// <summary>Counts the referenced attachments that are incomplete, and the private objects that could not be read in full. Writes nothing.</summary>
     public Task<(int Lacking, int Unread)> CountMissingAsync(CancellationToken cancel) => _queue.RunAsync(_inventory.CountMissingAsync, cancel);
 
+    /// <summary>Counts the referenced attachments that are incomplete, and those of them that a limit or the disk keeps from coming by themselves.</summary>
+    public Task<(int Count, int OverLimit)> CountDownloadsAsync() => _queue.RunAsync(async () =>
+    {
+        await _queue.Resume(_references.TryScanOwnAsync());
+        var hasSpace = _disk.SpaceCheck(0);
+        var referenced = _downloads.All.Where(download => download.Referrers.Count > 0).ToList();
+        return (referenced.Count, referenced.Count(download => !_downloads.IsAutomatic(download) || !hasSpace(download)));
+    }, CancellationToken.None);
+
     /// <summary>
     /// Counts the remaining transfers. To wait for them, call this method repeatedly until <see cref="PendingAttachments.IsDone"/> is true.
     /// </summary>

@@ -136,14 +136,16 @@ internal sealed class DownloadQueue(AttachmentManagerSetup setup, AttachmentReco
         onChanged();
     }
 
-    /// <summary>Stops the automatic downloads that exceed a changed size limit. If the limit has risen, the next scan adds the files that now fit.</summary>
+    /// <summary>Starts and stops automatic downloads after a change of their size limit.</summary>
     public void ApplyFetchMax()
     {
-        foreach (var download in _downloads.Values.Where(download => download.SmallSize > setup.Settings.FetchMax).ToList())
+        foreach (var download in _downloads.Values.ToList())
         {
-            download.SmallSize = null;
+            var sizes = download.Referrers.Select(obj => obj.References.GetValueOrDefault(download.Id));
+            download.SmallSize = sizes.Where(size => size > 0 && size <= setup.Settings.FetchMax).Max(size => (long?)size);
             CancelIfUnneeded(download);
         }
+        onChanged();
     }
 
     /// <summary>Returns the next download to start, or null. It prefers the highest priority, then the fewest failures, then the smallest file.</summary>

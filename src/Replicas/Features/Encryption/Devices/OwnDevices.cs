@@ -23,7 +23,9 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         var own = card.Device.KeyId;
         var record = await home.ReadAsync().ConfigureAwait(false);
         var keys = record.Devices.All.Where(key => key != own).OrderBy(record.Devices.IsRemoved).Prepend(own);
-        return keys.Select(key => new OwnDevice(key, record.Names.Of(key), key == own, record.Devices.IsRemoved(key))).ToArray();
+        return keys.Select(Describe).ToArray();
+
+        OwnDevice Describe(KeyId key) => new(key, record.Names.Of(key), key == own, record.Devices.IsRemoved(key)) { LastUse = DeviceUse.Of(record, key) };
     }
 
     /// <summary>Gives one of the user's devices a name, which syncs to all of them. Returns the device's member key.</summary>

@@ -13,6 +13,26 @@ public sealed class AttachmentQueueTests : IDisposable
 
     public void Dispose() => Assert.Empty(_bench.Failures);
 
+    [Fact]
+    public void Missing_files_are_counted_and_come_once_the_limit_has_risen_and_the_disk_has_room()
+    {
+        var (photo, removed, map) = (_bench.AddElsewhere(2000), _bench.AddElsewhere(2000), _bench.NewMap());
+        _bench.Connect(isRelay: true, photo);
+        _bench.Put(map, "fern", removed);
+        _bench.Pass(seconds: 1);
+        _bench.Put(map, "fern", photo);
+        _bench.Put(map, "lost", KeeperBench.OfNothing(1));
+        Assert.Equal((2, 1), _bench.Run(_bench.Keeper.CountDownloadsAsync()));
+
+        _bench.FreeBytes = () => 0;
+        _bench.Keeper.SetFetchMax(2000);
+        Assert.Equal((2, 2), _bench.Run(_bench.Keeper.CountDownloadsAsync()));
+        _bench.FreeBytes = () => null;
+        _bench.Pass(seconds: 120);
+        Assert.True(_bench.Has(photo));
+        Assert.Equal((1, 0), _bench.Run(_bench.Keeper.CountDownloadsAsync()));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
