@@ -83,7 +83,7 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await ann.NoLongerSeesAsync("This site has new rules");
         await ann.OpenAsync("Polls");
         await ann.SeesAsync("Friday your vote");
-        await ann.SeesAsync("Ask a manager to open your account first.");
+        await ann.SeesAsync("Ask a manager to open your account first. Managers do that under Time.");
         await ann.ClickAsync("Remove");
         await ann.SeesAsync("No polls yet.");
     }
@@ -123,18 +123,19 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
     {
         await OpenAsync("Polls", ann, bob, cy);
         await ann.ClickAsync("New poll");
-        await ann.SubmitAsync("Ask", new { question = "When do we meet?", answers = "Monday\nFriday" });
+        await ann.SubmitAsync("Ask", new { question = "When do we meet?", answers = "monday\nMonday\nFriday" });
         await bob.ClickAsync("Vote", within: "Monday");
         await cy.SeesAsync("Monday Vote 1");
         await cy.ClickAsync("Vote", within: "Friday");
         await bob.ClickAsync("Vote", within: "Friday");
-        await ann.SeesAsync("Monday Vote 0 Friday Vote 2");
+        await ann.SeesAsync("When do we meet? Monday Vote 0 Friday Vote 2");
     }
 
     private static async Task PayAsync(Neighbour ann, Neighbour bob, Neighbour cy)
     {
         await OpenAsync("Time", ann, bob, cy);
         await bob.SeesButtonsAsync("Time bank");
+        await bob.SeesAsync("Managers open them here.");
         foreach (int opened in (int[])[1, 2, 3])
         {
             await ann.ClickAsync("Open account");
@@ -148,6 +149,9 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await cy.SeesAsync("Bob 75 min");
         await ann.ClickAsync("Remove the receipt");
         await cy.NoLongerSeesAsync("a flat tyre");
+        await bob.SubmitAsync("Pay", new { to = "Cy", minutes = "75", note = "a new chain" });
+        await bob.SeesAsync("Bob 0 min");
+        await bob.SeesButtonsAsync("For which help?", "Pay");
     }
 
     // Bob's work reaches the others only after theirs is final.
@@ -233,6 +237,7 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await bob.SeesAsync("Friday your vote 1");
         await ann.ClickAsync("Clear the name", within: "Cy former member");
         await ann.NoLongerSeesAsync("Cy former member");
+        await ann.SeesAsync(MembershipTests.Nameless);   // The group has not forgotten the name yet.
     }
 
     private static Task OpenAsync(string tab, params Neighbour[] members) => Task.WhenAll(members.Select(member => member.OpenAsync(tab)));

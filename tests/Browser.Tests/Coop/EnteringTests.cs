@@ -120,6 +120,15 @@ public sealed class EnteringTests(ChromiumFixture chromium) : IClassFixture<Chro
         await phone.SubmitAsync("Post", new { text = "Found it again" });
         await tablet.OpenAsync("Forum");
         await tablet.SeesFinalAsync("Found it again");
+
+        await phone.OpenAsync("Settings");
+        await phone.ClickAsync("Rename", within: "this device Rename");
+        await phone.SubmitAsync("Save", new { name = "Phone (work)" });
+        await tablet.OpenAsync("Settings");
+        await tablet.SeesAtRedrawAsync("Phone (work) last used");
+        await phone.ClickAsync("Sign out");
+        await tablet.SeesAtRedrawAsync("Earlier devices");
+        await tablet.NoLongerSeesAsync("Phone (work)");
     }
 
     [Fact(Timeout = Hang.Test)]

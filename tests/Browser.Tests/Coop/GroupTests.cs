@@ -39,6 +39,14 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await tablet.OpenAsync("Forum");
         await tablet.SubmitAsync("Post", new { text = "I have a tablet" });
         await tablet.SeesFinalAsync("I have a tablet");
+
+        app.Disconnect();
+        await tablet.SeesAsync("Offline");
+        await tablet.OpenAsync("Settings");
+        await tablet.Page.EvaluateExpressionAsync("window.confirm = question => (window.asked = question).startsWith('Delete all')");
+        await tablet.ClickAsync("Sign out");
+        await tablet.UntilAsync("() => window.asked?.includes('your other devices list this one') && idleControl('Sign out')");
+        Assert.False(await tablet.RunAsync<bool>("return (await hhs.devices())[0].isSignedOut;"));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -157,10 +165,10 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await ann.OpenAsync("Polls");
         await ann.NoLongerSeesAsync("Fill in");
         await ann.OpenAsync("Forum");
-        await ann.Page.EvaluateFunctionAsync(ChoosePhoto, false);
+        await ann.ChoosePhotoAsync(isReadable: false);
         await ann.SubmitAsync("Post", new { text = "Broken" });
         await ann.SeesAsync("This browser cannot read it");
-        await ann.Page.EvaluateFunctionAsync(ChoosePhoto, true);
+        await ann.ChoosePhotoAsync();
         await ann.SubmitAsync("Post", new { text = "Our garden (https://forum.example/garden)." });
 
         await bob.SeesPhotoAsync();
@@ -217,21 +225,11 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
     {
         await ann.OpenAsync("Members");
         await ann.ClickAsync("Make moderator", within: "Ann owner");
+        await ann.TypeAsync("Search", "BO");
+        await ann.NoLongerSeesAsync("Ann owner");
         await ann.ClickAsync("Clear the name");
         await bob.SubmitAsync("Save the name", new { name = "Bob" }, within: "Tell the others your name");
     }
-
-    // Noise does not compress, so this picture is large enough to get a preview.
-    private const string ChoosePhoto = """
-        async isReadable => {
-          const canvas = new OffscreenCanvas(340, 340), image = new ImageData(340, 340);
-          image.data.set(image.data.map((_, at) => at % 4 === 3 ? 255 : 256 * Math.random()));
-          canvas.getContext('2d').putImageData(image, 0, 0);
-          const chosen = new DataTransfer();
-          chosen.items.add(new File([isReadable ? await canvas.convertToBlob() : 'x'], 'photo.png', { type: 'image/png' }));
-          document.querySelector('[type=file]').files = chosen.files;
-        }
-        """;
 
     private const string ExpensesRules = """
         { // Shared expenses

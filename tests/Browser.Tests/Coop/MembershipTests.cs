@@ -1,11 +1,16 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Tests;
 using Hhs.Browser.Tests.Chromium;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Browser.Tests.Coop;
 
 /// <summary>What managers and owners do in a group's app: links, removals, erasures, handing over, and moving.</summary>
 [Trait("Category", "Long")]
-public sealed class MembershipTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
+public sealed class MembershipTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>, IDisposable
 {
+    private readonly string _folder = Directory.CreateTempSubdirectory("hhs-moved").FullName;
+
     [Fact(Timeout = Hang.Test)]
     public async Task Managers_learn_that_a_link_has_closed_and_an_owner_erases_a_person_across_a_reload()
     {
@@ -16,14 +21,17 @@ public sealed class MembershipTests(ChromiumFixture chromium) : IClassFixture<Ch
         await ann.ClickAsync("Make manager", within: "Bob member");
 
         var cyra = await JoinByALinkForOneAsync(ann, bob);
+        string photo = await PostPhotoAsync(cyra, "My knee is injured", keeper: ann);
+        await ann.OpenAsync("Members");
         await bob.ClickAsync("Get a new link");
         await bob.SeesAsync("Copy", within: "A link admits");
         await ann.NoLongerSeesAsync(LinkClosed);
         await RemoveAndDeleteEntriesAsync(ann, bob);
         await EraseAsync(ann, cyra);
+        Assert.Equal(0, await ann.RunAsync<int>($"return (await hhs.attachment({photo})).here;"));
 
         await ann.RunAsync<object>("await space.invite({ right: 'write', expires: 2 });");
-        await ann.UntilAsync("() => dispatchEvent(new Event('focus')) && textOf(document.body).includes('It has expired')");
+        await ann.SeesAtRedrawAsync("It has expired");
         await ann.ClickAsync("We need none");
         await ann.NoLongerSeesAsync(LinkClosed);
     }
@@ -47,11 +55,12 @@ public sealed class MembershipTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_member_puts_back_one_of_the_posts_that_a_move_has_undone_and_dismisses_the_other()
+    public async Task After_a_move_the_owner_brings_a_members_photo_back_and_the_member_one_of_her_undone_posts()
     {
         await using var lost = new CoopApp();
         var (ann, bob) = await StartClubAsync(lost);
         string words = await ann.WriteDownPhraseAsync();
+        string photo = await PostPhotoAsync(bob, "Our garden", keeper: ann);
         await ann.Page.GoToAsync("about:blank");
         foreach (string text in (string[])["Plums to give away", "Never mind"])
         {
@@ -60,12 +69,18 @@ public sealed class MembershipTests(ChromiumFixture chromium) : IClassFixture<Ch
         }
         await bob.Page.GoToAsync("about:blank");
         lost.Disconnect();
-        await using var app = new CoopApp { Replaces = lost };
+        await using var app = new CoopApp { Replaces = lost, DataDirectory = _folder, Settings = [("Hhs:transport:trusted-proxies:0", "127.0.0.1")] };
         app.Start();
         await ann.Page.GoToAsync(app.Address);
-        await ann.UntilAsync("title => dispatchEvent(new Event('focus')) && textOf(document.body).includes(title)", NewServer);
+        await ann.SeesAtRedrawAsync("First ask the person who runs the site for its setup link");
+        await ann.SeesButtonsAsync(NewServer);
+        await ann.GoToAsync($"{app.Address}/#found={File.ReadAllText(Path.Join(_folder, "operator-secret")).Trim()}");
+        await ann.SeesAtRedrawAsync("Move the group");
         await ann.SubmitAsync("Move the group", new { words });
         await ann.NoLongerSeesAsync(NewServer);
+        int size = await ann.RunAsync<int>($"return {photo}.size;");
+        var relay = app.Services.GetRequiredService<HhsNode>();
+        await Eventually.Holds(async () => (await relay.Peers.HostedAsync()).Any(one => photo.Contains($"{one.Id}") && one.Bytes >= size), "the photo is back");
 
         await bob.Page.GoToAsync(app.Address);
         await bob.SeesAsync("“Plums to give away” is gone", within: "The group has lost some changes");
@@ -93,7 +108,7 @@ public sealed class MembershipTests(ChromiumFixture chromium) : IClassFixture<Ch
         await using var app = new CoopApp { Replaces = lost };
         app.Start();
         await ann.ReloadFromSiteAsync();
-        await bob.UntilAsync("title => dispatchEvent(new Event('focus')) && textOf(document.body).includes(title)", NewServer);
+        await bob.SeesAtRedrawAsync(NewServer);
         await bob.SeesAsync("ask Ann to open the app", within: NewServer);
         await bob.SpeaksPlainlyAsync();
         await ann.SubmitAsync("Move the group", new { words = await bob.RunAsync<string>("return hhs.words();") });
@@ -142,6 +157,22 @@ public sealed class MembershipTests(ChromiumFixture chromium) : IClassFixture<Ch
         Assert.DoesNotContain("hhs-note", await ann.Page.EvaluateExpressionAsync<string>("JSON.stringify(localStorage)"), StringComparison.Ordinal);
     }
 
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    /// <summary>Waits until a manager's device has the photo in full size, and returns its reference.</summary>
+    private static async Task<string> PostPhotoAsync(Neighbour author, string text, Neighbour keeper)
+    {
+        await author.ChoosePhotoAsync();
+        await author.SubmitAsync("Post", new { text });
+        await keeper.OpenAsync("Forum");
+        await keeper.SeesFinalAsync(text);
+        await keeper.OpenAsync("Settings");
+        await keeper.SeesAsync("This device has all photos.");
+        string photo = await keeper.RunAsync<string>("return JSON.stringify([...(await space.map('Posts').all()).values()].find(post => post.photo).photo);");
+        Assert.True(await keeper.RunAsync<bool>($"const photo = {photo}; return (await hhs.attachment(photo)).here === photo.size;"));
+        return photo;
+    }
+
     private async Task<(Neighbour Ann, Neighbour Bob)> StartClubAsync(CoopApp app)
     {
         var (anns, bobs) = (await chromium.StartAsync(), await chromium.StartAsync());
@@ -161,8 +192,6 @@ public sealed class MembershipTests(ChromiumFixture chromium) : IClassFixture<Ch
         string link = await ann.RunAsync<string>("return `${location.origin}/#join=${await space.invite({ right: 'write' })}`;");
         var cyra = await Neighbour.VisitAsync(await chromium.StartAsync(), link);
         await cyra.JoinAsync("Cyra");
-        await cyra.SubmitAsync("Post", new { text = "My knee is injured" });
-        await cyra.SeesFinalAsync("My knee is injured");
         await bob.SeesAsync("It has admitted all the people", within: LinkClosed);
         return cyra;
     }
@@ -209,9 +238,11 @@ public sealed class MembershipTests(ChromiumFixture chromium) : IClassFixture<Ch
 
         await ann.SeesAsync("Accounts (1): An account stays", within: "The person is erased only in part");
         await ann.SeesAsync("keep all that they have read");
+        await ann.SeesAsync("when it next opens the app with a connection");
         await ann.SpeaksPlainlyAsync();
         await cyra.SeesAsync("You were removed from this group");
         await ann.NoLongerSeesAsync("Cyra");
+        await ann.NoLongerSeesAsync(Nameless);
         string items = await ann.RunAsync<string>("return JSON.stringify(await space.readFinal());");
         Assert.DoesNotMatch("Cyra|knee", items);
         Assert.Contains("The minutes of May", items, StringComparison.Ordinal);
@@ -223,6 +254,7 @@ public sealed class MembershipTests(ChromiumFixture chromium) : IClassFixture<Ch
         return await manager.Page.EvaluateExpressionAsync<string>("fieldOf('Invitation link').value");
     }
 
+    internal const string Nameless = "Former members without a name";
     private const string LinkClosed = "The invitation link has closed";
     private const string NewServer = "The group has a new server";
 }

@@ -115,6 +115,20 @@ internal sealed class Neighbour(IPage page)
     public Task SeesButtonsAsync(string within, params string[] labels) => UntilAsync(
         "(within, labels) => part(within) && controls(within).map(textOf).join() === labels", within, string.Join(',', labels));
 
+    /// <summary>Waits for a text whose change no event reports.</summary>
+    public Task SeesAtRedrawAsync(string text) => UntilAsync("text => dispatchEvent(new Event('focus')) && textOf(document.body).includes(text)", text);
+
+    /// <summary>Noise does not compress, so this picture is large enough to get a preview.</summary>
+    public Task ChoosePhotoAsync(bool isReadable = true) => UntilAsync("""
+        async isReadable => {
+          const canvas = new OffscreenCanvas(340, 340), image = new ImageData(340, 340), chosen = new DataTransfer();
+          image.data.set(image.data.map((_, at) => at % 4 === 3 ? 255 : 256 * Math.random()));
+          canvas.getContext('2d').putImageData(image, 0, 0);
+          chosen.items.add(new File([isReadable ? await canvas.convertToBlob() : 'x'], 'photo.png', { type: 'image/png' }));
+          return fieldOf('Photo') && Boolean(fieldOf('Photo').files = chosen.files);
+        }
+        """, isReadable);
+
     public Task SeesPhotoAsync() => UntilAsync("() => document.querySelector('article img')?.naturalWidth > 0");
 
     public Task ClickAsync(string label, string within = "") => UntilAsync("""

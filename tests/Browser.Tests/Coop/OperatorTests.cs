@@ -53,6 +53,7 @@ public sealed class OperatorTests(ChromiumFixture chromium) : IClassFixture<Chro
 
         await bob.GoToAsync($"{app.Address}/#found={Secret}");
         await bob.SeesAsync("The server is checking for lost changes");   // The relay has lost its seals, and a link is open.
+        await bob.SeesAsync("The person who runs the site can end the wait.");
         var cy = await Neighbour.VisitAsync(await chromium.StartAsync(), invitation);
         await cy.JoinAsync("Cy");
         await cy.SeesAsync("You come in when that is done");

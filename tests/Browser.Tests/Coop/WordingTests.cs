@@ -34,6 +34,7 @@ public sealed class WordingTests(ChromiumFixture chromium) : IClassFixture<Chrom
         await ShowWarningsAndErrorsAsync(ann);
         await TellNamesakesApartAsync(ann);
         await DeleteItemsByTheAppsTransactionsAsync(ann);
+        await SortNamesBeyondThePageAsync(ann);
 
         await ann.Page.SetUserAgentAsync("Mozilla/5.0 (iPhone; CPU iPhone OS 17_0 like Mac OS X)");
         await ann.OpenAsync("Settings");
@@ -89,7 +90,7 @@ public sealed class WordingTests(ChromiumFixture chromium) : IClassFixture<Chrom
               const refusals = [
                 group.map('Posts').put('x', { colour: 'red' }), group.transact([['Posts', 'update', group.newKey(), { text: 'x' }]]),
                 group.space.remove(group.me), group.space.takeOver({ words: (await group.hhs.words()).split(/\s+/, 2).join(' ') }),
-                group.map('People').put('x', { name: 'Bob' }),
+                group.map('People').put('x', { name: 'Bob' }), group.map('Tools').put(group.newKey(), { by: group.me, at: 1e15, name: 'Saw' }),
               ];
               const failures = await Promise.all(refusals.map(call => call.catch(failure => failure)));
               return [...failures, ...codes.map(code => new HhsError(code, `the relay ${group.me} has failed`))].map(messageOf);
@@ -100,9 +101,9 @@ public sealed class WordingTests(ChromiumFixture chromium) : IClassFixture<Chrom
         Assert.Equal(
             [
                 "This no longer exists.", "A group needs an owner. First make another member an owner.",
-                "A recovery phrase has 24 words, and you have typed 2.", "Choose only your own name.",
+                "A recovery phrase has 24 words, and you have typed 2.", "Choose only your own name.", "That number is too large.",
             ],
-            sentences[1..5]);
+            sentences[1..6]);
     }
 
     // The first member has renamed herself, so the order of admission must not give her the plain name.
@@ -146,6 +147,15 @@ public sealed class WordingTests(ChromiumFixture chromium) : IClassFixture<Chrom
             """);
         Assert.Equal("1: The app keeps this. 2: Edit only your own text. Hello!", kept);
     }
+
+    private static async Task SortNamesBeyondThePageAsync(Neighbour ann) =>
+        Assert.Equal("awl|Äxte|Drill|Show more", await ann.Page.EvaluateFunctionAsync<string>("""
+            async () => {
+              await group.transact(['Saw', 'Drill', 'Äxte', 'Vice', 'Hammer', 'awl'].map(name => ['Tools', 'put', group.newKey(), { by: group.me, name }]));
+              const draw = async ({ name }) => Object.assign(document.createElement('p'), { textContent: name });
+              return (await group.list('Tools', { orderBy: 'name', take: 3 }, draw)).map(element => element.textContent).join('|');
+            }
+            """));
 
     private const string SixScreens = """
         import { h, start } from '../group-app.js';

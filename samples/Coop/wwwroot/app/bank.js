@@ -29,6 +29,7 @@ export async function bank(group) {
 
   return h('section', {},
     h('article', {}, h('h2', {}, 'Time bank'), group.members.map(({ person }) => account(person))),
+    group.canWrite && !canPay && h('p.hint', {}, 'To pay, you and another member need an account. Managers open them here.'),
     canPay && h('article', {}, form('Pay', pay,
       group.chooseMember('to', 'To', { members: payees }),
       field('input', 'minutes', 'Minutes', { type: 'number', min: 1, max: 999_999 }),

@@ -7,7 +7,8 @@ import { field, folded, form, h } from '../group-app.js';
 export async function polls(group) {
   /** @param {Record<string, string>} values */
   function ask({ question, answers, closes }) {
-    const options = [...new Set(answers.split('\n').map(line => line.trim()).filter(Boolean))];
+    const lines = answers.split('\n').map(line => line.trim()).filter(Boolean);
+    const options = [...new Map(lines.map(line => [line.toLowerCase(), line])).values()];
     return group.map('Polls').add({ by: group.me, at: Date.now(), question, options, isOpen: true, closes: closes ? new Date(closes) : null });
   }
 

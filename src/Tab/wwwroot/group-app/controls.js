@@ -43,6 +43,9 @@ export function button(label, work, tag = 'button.quiet') {
  */
 export const dangerButton = (label, work, question = `${label}? This cannot be undone.`) => button(label, () => confirm(question) && work(), Danger);
 
+/** @param {Child} shown A form whose work cannot be undone. */
+export const irreversible = shown => h('div.irreversible', {}, shown);
+
 /**
  * A form that is emptied once its work has succeeded. It never overwrites another member's edit: see drafts.js and edits.js.
  * @param {string} label The text of its button.

@@ -1,5 +1,6 @@
-// A member's own devices: naming them, and removing a lost one.
-import { field, folded, form } from './controls.js';
+// A member's own devices: their names and their last use, and removing a lost one.
+import { field, folded, form, irreversible } from './controls.js';
+import { dayOf } from './days.js';
 import { h } from './dom.js';
 import { phraseForm } from './phrase.js';
 
@@ -9,12 +10,18 @@ import { phraseForm } from './phrase.js';
 
 const Systems = ['iPhone', 'iPad', 'Android', 'Windows', 'Mac', 'Linux'];
 
+let describedOn = '';
+
 /**
- * Names the device, so that the member can recognize it after its loss. The library refuses a name that another of her devices has.
+ * Names the device and notes its use, once a day, so that the member can recognize it after its loss.
  * @param {Hhs} hhs
  */
-export async function nameThisDevice(hhs) {
+export async function describeThisDevice(hhs) {
+  if (describedOn === new Date().toDateString()) return;
+  describedOn = new Date().toDateString();
   const [device, ...others] = await hhs.devices();
+  if (device.isRemoved) return;
+  if (device.isSignedOut || new Date(device.usedAt ?? 0).toDateString() !== describedOn) await hhs.noteUse();
   if (!hasDefaultName(device)) return;
   const system = Systems.find(one => navigator.userAgent.includes(one)) ?? 'Device';
   const plain = `${system} since ${new Date().toISOString().slice(0, 10)}`;
@@ -24,47 +31,43 @@ export async function nameThisDevice(hhs) {
   await hhs.nameDevice(device.key, name);
 }
 
-/** @param {Group} group */
+/**
+ * A device that has signed out must stay removable: a thief can fake that, and it counts towards a member's limit.
+ * @param {Group} group
+ */
 export async function devicesCard(group) {
   const devices = (await group.hhs.devices()).filter(device => !device.isRemoved);
+  const signedOut = devices.filter(device => device.isSignedOut && !device.isThis);
   return h('article', { 'data-key': 'devices' },
     h('h2', {}, 'Your devices'),
-    devices.map(device => row(group, device)),
-    devices.length > 1 && h('p.hint', {}, 'A device that has signed out stays in this list, until you remove it as lost.'),
+    devices.filter(device => !signedOut.includes(device)).map(device => row(group, device)),
+    signedOut.length > 0 && folded('Earlier devices',
+      h('p.hint', {}, 'These have signed out. If somebody else had one of them, remove it as lost.'),
+      signedOut.map(device => row(group, device))),
     h('p.hint', {}, 'To add a device, open this site there, and choose “I am a member on another device”. It asks for your recovery phrase.'));
 }
 
 /** @param {Device} device */
-const hasDefaultName = ({ name }) => !name || name.startsWith('browser');
+const hasDefaultName = ({ name }) => !name || /^browser(-\d+)?$/.test(name);
 
 /**
  * The first template has ended a name with a part of the device's key.
  * @param {Device} device
  */
-const nameOf = device => hasDefaultName(device) ? 'A new device' : String(device.name).replace(/ \(\w{4}\)$/, '');
+const nameOf = device => hasDefaultName(device) ? 'A new device' : String(device.name).replace(/(?<day> since \S+) \(\w{4}\)$/, '$<day>');
 
 /**
  * @param {Group} group
  * @param {Device} device
  */
 function row(group, device) {
-  const canRemove = !device.isThis && group.isOnline;
+  const use = device.isThis ? 'this device' : device.usedAt && `last used ${dayOf(device.usedAt)}`;
   const nameField = field('input', 'name', 'The device’s name', { value: nameOf(device), maxlength: 40 });
   return h('div.message', { 'data-key': device.key },
-    h('div', {}, nameOf(device), device.isThis && h('small', {}, 'this device')),
+    h('div', {}, nameOf(device), h('small', {}, use)),
     h('div.actions', {},
-      folded('Rename', form('Save', ({ name }) => rename(group, device, name), nameField)),
-      canRemove && folded('This one is lost', phraseForm(group, 'Remove the device', words => remove(group, device, words)))));
-}
-
-/**
- * @param {Group} group
- * @param {Device} device
- * @param {string} name
- */
-async function rename({ hhs }, { key }, name) {
-  if ((await hhs.devices()).some(other => other.key !== key && other.name === name)) throw new Error('Another of your devices has had that name.');
-  await hhs.nameDevice(key, name);
+      folded('Rename', form('Save', ({ name }) => group.hhs.nameDevice(device.key, name), nameField)),
+      !device.isThis && folded('This one is lost', irreversible(phraseForm(group, 'Remove the device', words => remove(group, device, words))))));
 }
 
 /**

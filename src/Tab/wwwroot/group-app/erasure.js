@@ -1,8 +1,9 @@
 // Erases a person: removes her, deletes her name and her items, and makes the server and all devices forget them.
 // Each step can be repeated, so a note of the person and the chosen maps is enough to go on after a reload.
-import { button, form, notice } from './controls.js';
+import { button, dangerButton, form, irreversible, notice } from './controls.js';
 import { h } from './dom.js';
 import { redraw } from './drawing.js';
+import { readErasedAgain } from './erased-people.js';
 import { knowsOpenLink } from './invitations.js';
 import { readNote, writeNote } from './notes.js';
 import { deleteItems, itemsOf } from './own-items.js';
@@ -46,7 +47,7 @@ export async function erasureQuestion(group, person, app) {
     h('p', {}, `This ${isMember ? 'removes them from the group, and ' : ''}deletes their name and the entries that you choose. It cannot be undone.`),
     h('p.hint', {}, 'The server and the members’ devices then forget all that was ever deleted. What others have written about the person stays.'),
     isMember && await knowsOpenLink(group, person) && h('p.hint', {}, 'It also closes the invitation link. Guests who have not joined yet need a new one.'),
-    readNote(group, 'erasure') ? h('p', {}, 'Another erasure must finish first.') : form('Erase for good', begin, mapChoice(items)));
+    readNote(group, 'erasure') ? h('p', {}, 'Another erasure must finish first.') : irreversible(form('Erase for good', begin, mapChoice(items))));
 }
 
 /** @type {import('./question.js').Question} */
@@ -57,14 +58,16 @@ export async function deletionQuestion(group, person, app) {
 
   /** @param {Record<string, any>} values */
   async function deleteChosen({ maps }) {
+    await group.requireServer();
     const kept = await deleteItems(group, app, person, maps);
+    readErasedAgain();
     result = kept.length > 0 ? { title: 'Some entries were not deleted', kept, limits: [] } : null;
     closeQuestion();
   }
 
   return questionCard(title, 'Keep them',
     h('p', {}, 'Their entries, such as sign-ups, stay unless you delete them.'),
-    form('Delete these entries', deleteChosen, mapChoice(items)));
+    irreversible(form('Delete these entries', deleteChosen, mapChoice(items))));
 }
 
 /**
@@ -81,7 +84,7 @@ export function erasureNotice(group, app) {
       h('p', {}, 'Parts of the person’s data may still be there. Finish it while you are online.'),
       h('div.actions', {},
         button('Finish the erasure', () => erase(group, app, unfinished), 'button'),
-        button('Give it up', () => writeNote(group, 'erasure', null))));
+        dangerButton('Give it up', () => writeNote(group, 'erasure', null), 'Give the erasure up? Parts of the person’s data may stay.')));
   }
   return result && notice(result.title,
     list('The group’s rules keep these:', result.kept.map(({ map, count, reason }) => `${map} (${count}): ${reason}`)),
@@ -106,10 +109,10 @@ async function erase(group, app, { person, maps }) {
     const kept = await deleteItems(group, app, person, maps);
     const limits = (await group.space.forget()).map(limitText);
     result = { title: kept.length > 0 ? 'The person is erased only in part' : 'The person is erased', kept, limits: [...new Set(limits)] };
-    if (kept.length === 0) writeNote(group, 'erased', [...new Set([...readNote(group, 'erased') ?? [], person])]);
     writeNote(group, 'erasure', null);
   } finally {
     isRunning = false;
+    readErasedAgain();
   }
 }
 

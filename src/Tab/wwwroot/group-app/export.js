@@ -24,16 +24,16 @@ export async function exportGroup(group, name, { withFiles }) {
   const lacking = wanted.filter((_, index) => originals[index] === null);
   const previews = await readFiles(group, lacking.flatMap(({ file }) => attachmentsIn(file.preview)));
   const files = [...originals, ...previews].filter(file => file !== null);
-  const missing = lacking.map(({ map, key, file }) => ({ map, key, attachment: file.attachment }));
+  const missing = lacking.map(({ map, key, item, file }) => ({ map, key, name: nameOf(/** @type {any} */ (item)), attachment: file.attachment }));
 
   // The files are appended as blobs, because together they can exceed the longest string.
   const start = JSON.stringify({ exportedAt, rules: JSON.parse(group.rules), members, maps, missing }, null, 2).slice(0, -'\n}'.length);
   const parts = [start, ',\n  "files": {\n', ...files.flatMap(file => [',\n', file]).slice(1), '\n  }\n}\n'];
   download(new File(parts, `${name}-${exportedAt.slice(0, 10)}.json`, { type: 'application/json' }));
   if (lacking.length === 0) return;
-  const names = lacking.slice(0, NamesShown).map(({ map, item }) => `“${nameOf(/** @type {any} */ (item)) || map}”`).join(', ');
-  const advice = group.isOnline ? 'Ask their authors to open the app, and export again.' : 'Export again when you are online.';
-  throw new Error(`The export lacks ${lacking.length} of ${wanted.length} files in full size, such as from ${names}. ${advice}`);
+  const names = missing.slice(0, NamesShown).map(one => `“${one.name || one.map}”`).join(', ');
+  const advice = group.isOnline ? 'Ask the managers and their authors to open the app, and export again.' : 'Export again when you are online.';
+  throw new Error(`The export lacks ${lacking.length} of ${wanted.length} files in full size, such as from ${names}. It names them all. ${advice}`);
 }
 
 /**

@@ -1,5 +1,5 @@
 // Notices about the member's access and the group's troubles, each with the action that helps.
-import { button, folded, notice } from './controls.js';
+import { button, folded, irreversible, notice } from './controls.js';
 import { guarded, h } from './dom.js';
 import { move, mustMove } from './moving.js';
 import { hasLeft, isLeaving } from './owners.js';
@@ -83,7 +83,7 @@ function apart(group) {
     button('Go on with the server', () => group.space.reload({ lose: true }), 'button'),
     group.isOwner && folded('Or keep this device’s version',
       h('p', {}, 'That undoes all that the others have changed since. They can put it back.'),
-      phraseForm(group, 'Go on from this device', words => move(group, words))));
+      goOnForm(group)));
 }
 
 /**
@@ -121,8 +121,11 @@ function full(group, { text }) {
 function takeOver(group) {
   return group.isOwner && folded('If this lasts',
     h('p', {}, 'Let the server go on from this device. Use the one that is most up to date: members must put back what it lacks.'),
-    phraseForm(group, 'Go on from this device', words => move(group, words)));
+    goOnForm(group));
 }
+
+/** @param {Group} group */
+const goOnForm = group => irreversible(phraseForm(group, 'Go on from this device', words => move(group, words)));
 
 /** @type {(group: Group, kind: GroupTrouble['kind']) => boolean} */
 const has = (group, kind) => group.status.troubles.some(trouble => trouble.kind === kind);

@@ -2,10 +2,12 @@
 import { button, Danger, folded } from './controls.js';
 import { dayOf } from './days.js';
 import { guarded, h } from './dom.js';
+import { namelessPeople } from './erased-people.js';
 import { deletionQuestion, erasureQuestion } from './erasure.js';
 import { invitationsCard, knowsOpenLink } from './invitations.js';
-import { readNote } from './notes.js';
+import { searchedText, searchField } from './list.js';
 import { demotionQuestion, promotionQuestion, secondOwnerAdvice } from './owners.js';
+import { compareNames } from './queries.js';
 import { ask, openQuestion } from './question.js';
 
 /** @import { Group } from './group.js' */
@@ -22,19 +24,33 @@ let shownCount = PageSize;
  * @param {App} app
  */
 export function members(group, app) {
+  const words = searchedText('members').toLowerCase();
+  const isFound = (/** @type {string} */ person) => group.nameOf(person).toLowerCase().includes(words);
   const present = new Set(group.members.map(member => member.person));
-  const former = [...group.people.keys()].filter(person => !present.has(person));
-  const shown = group.members.slice(0, shownCount);
-  const admitted = canErase(group) ? group.roster?.people.map(({ person }) => person) ?? [] : [];
-  const erased = new Set(readNote(group, 'erased'));
-  const nameless = admitted.filter(person => !present.has(person) && !group.people.has(person) && !erased.has(person)).reverse();
+  const former = [...group.people.keys()].filter(person => !present.has(person) && isFound(person));
+  former.sort((one, other) => compareNames(group.nameOf(one), group.nameOf(other)));
+  const found = group.members.filter(member => isFound(member.person)), shown = found.slice(0, shownCount);
   return h('section', {},
     group.canManage && [openQuestion(group, app), invitationsCard(group)],
     secondOwnerAdvice(group),
+    group.people.size > 1 && searchField('members'),
+    found.length + former.length === 0 && h('p.empty', { role: 'status' }, 'Nobody was found.'),
     shown.map(member => memberCard(group, app, member)),
     former.slice(0, shownCount - shown.length).map(person => formerCard(group, person)),
-    nameless.length > 0 && folded('Former members without a name', h('section', {}, nameless.slice(0, shownCount).map(person => formerCard(group, person)))),
-    Math.max(present.size + former.length, nameless.length) > shownCount && button('Show more', () => { shownCount += PageSize; }));
+    found.length + former.length > shownCount && moreButton(),
+    canErase(group) && !words && namelessFold(group, app));
+}
+
+const moreButton = () => button('Show more', () => { shownCount += PageSize; });
+
+/**
+ * @param {Group} group
+ * @param {App} app
+ */
+async function namelessFold(group, app) {
+  const nameless = await namelessPeople(group, app);
+  const cards = nameless.slice(0, shownCount).map(({ person, kept }) => formerCard(group, person, kept));
+  return cards.length > 0 && folded('Former members without a name', h('section', {}, cards, nameless.length > shownCount && moreButton()));
 }
 
 /** @param {Group} group */
@@ -66,14 +82,15 @@ function memberCard(group, app, { person, right }) {
 /**
  * @param {Group} group
  * @param {string} person
+ * @param {number} [kept] The number of her entries that have outlasted her erasure.
  */
-function formerCard(group, person) {
+function formerCard(group, person, kept) {
   return h('article', { 'data-key': person },
-    group.personRow(person, ['former member', admissionOf(group, person)].filter(Boolean).join(' · ')),
+    group.personRow(person, [kept ? `erased, except for entries: ${kept}` : 'former member', admissionOf(group, person)].filter(Boolean).join(' · ')),
     h('div.actions', {},
       clearName(group, person),
       group.canManage && button('Delete their entries', () => ask(deletionQuestion, person), Danger),
-      canErase(group) && button('Erase', () => ask(erasureQuestion, person), Danger)));
+      canErase(group) && button(kept ? 'Erase the rest' : 'Erase', () => ask(erasureQuestion, person), Danger)));
 }
 
 /**

@@ -51,7 +51,9 @@ export async function mustMove({ hhs, status, access, isOldFormat, isOnline }) {
  * @param {Group} group
  * @param {string} words
  */
-export async function move({ hhs, space }, words) {
+export async function move(group, words) {
+  const { hhs, space } = group;
+  await group.requireServer();
   try {
     await admitThisDevice(hhs);
   } catch (failure) {

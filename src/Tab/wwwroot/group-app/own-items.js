@@ -11,14 +11,21 @@ const PassesMax = 8;
 
 /**
  * @param {Group} group
- * @param {string} person
  * @returns {Promise<Item[]>}
  */
-export async function itemsOf(group, person) {
+export async function allItems(group) {
   const maps = Object.entries(await group.space.read());
-  const all = maps.flatMap(([map, items]) => Object.entries(items).map(([key, item]) => /** @type {Item} */ ({ map, key, item })));
-  return all.filter(({ key, item }) => item.by === person || key.endsWith(person));
+  return maps.flatMap(([map, items]) => Object.entries(items).map(([key, item]) => ({ map, key, item })));
 }
+
+/** @type {(person: string) => (found: Item) => boolean} */
+export const belongsTo = person => ({ key, item }) => item.by === person || key.endsWith(person);
+
+/** @type {(group: Group, person: string) => Promise<Item[]>} */
+export const itemsOf = async (group, person) => (await allItems(group)).filter(belongsTo(person));
+
+/** @type {(group: Group, app: App, found: Item) => Promise<readonly Operation[]>} */
+export const deletionOf = async (group, app, { map, key, item }) => await app.deleteItem?.(group, map, key, item) ?? [[map, 'delete', key]];
 
 /**
  * Deletes her items in some maps, and waits until that is final. It can be repeated after an interruption.
@@ -69,8 +76,7 @@ const idOf = ({ map, key }) => `${map} ${key}`;
 async function deleteItem(group, app, { map, key }) {
   const item = await group.map(map).get(key);   // an earlier deletion may have changed it
   if (!item) return undefined;
-  /** @type {readonly Operation[]} */
-  const operations = await app.deleteItem?.(group, map, key, item) ?? [[map, 'delete', key]];
+  const operations = await deletionOf(group, app, { map, key, item });
   return operations.length > 0 ? (await group.space.transact({ do: operations })).entry : undefined;
 }
 

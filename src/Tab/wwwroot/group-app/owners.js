@@ -1,5 +1,5 @@
 // Handing the group over, and leaving it. A change of the owners needs an owner's recovery phrase, so a stolen phone cannot make one.
-import { button, Danger, folded } from './controls.js';
+import { button, Danger, folded, irreversible } from './controls.js';
 import { h } from './dom.js';
 import { readNote, writeNote } from './notes.js';
 import { phraseForm } from './phrase.js';
@@ -35,7 +35,7 @@ export function demotionQuestion(group, person) {
 export function formatSetting(group) {
   return group.isOwner && !group.isOldFormat && group.status.format < 2 && folded('Update the group’s format',
     h('p', {}, 'The new format has deadlines, shared texts, ordered lists and exact amounts. All entries stay. You cannot undo this.'),
-    phraseForm(group, 'Update the format', words => group.requireServer().then(() => group.space.raiseFormat({ words }))));
+    irreversible(phraseForm(group, 'Update the format', words => group.requireServer().then(() => group.space.raiseFormat({ words })))));
 }
 
 /** @param {Group} group */
@@ -47,7 +47,7 @@ export function leaveSetting(group) {
   }
   return folded('Leave the group',
     h('p', {}, 'You leave with all your devices, and need a new link to come back. Your name and your entries stay, unless you ask an owner to erase them.'),
-    group.isOwner ? phraseForm(group, 'Leave', words => leave(group, words)) : button('Leave', () => leave(group), Danger));
+    group.isOwner ? irreversible(phraseForm(group, 'Leave', words => leave(group, words))) : button('Leave', () => leave(group), Danger));
 }
 
 /**

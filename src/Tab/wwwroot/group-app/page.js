@@ -1,8 +1,11 @@
 // The frame around the screens: the connection, the tabs, and the notices.
+import { describeThisDevice } from './devices.js';
 import { guarded, h } from './dom.js';
+import { afterDrawing } from './drawing.js';
 import { erasureNotice } from './erasure.js';
 import { groupTroubles } from './group-troubles.js';
 import { closedLinkNotice } from './invitations.js';
+import { keepFiles } from './kept-files.js';
 import { members } from './members.js';
 import { moveNotice } from './moving.js';
 import { nameNotice } from './names.js';
@@ -32,6 +35,9 @@ const notices = [
  */
 export async function page(group, app) {
   await keepUp(group, app);
+  afterDrawing(() => {
+    Promise.all([describeThisDevice(group.hhs), keepFiles(group)]).catch(console.warn);
+  });
   const tabs = Object.entries({ ...app.screens, Members: members, Settings: settings })
     .map(([title, screen]) => ({ title, screen, hash: hashOf(title) }));
   const shown = tabs.find(tab => tab.hash === location.hash) ?? tabs[0];

@@ -39,10 +39,13 @@ export function picture(group, photo) {
   const shown = photo.preview ?? photo;
   if (typeof photo.size !== 'number' || typeof shown.size !== 'number') return unreadable();
   const isSmall = shown.size <= ShownBytesMax;
-  const canSave = group.isOnline && (shown !== photo || !isSmall);
-  const save = async () => download(await group.hhs.blob(photo));
+  const canSave = shown !== photo || !isSmall;
+  const save = async () => {
+    if ((await group.hhs.attachment(photo)).here < photo.size) await group.requireServer();
+    download(await group.hhs.blob(photo));
+  };
   return h('div', {},
-    isSmall ? image(group, shown) : h('small', {}, 'This photo has no preview.'),
+    isSmall ? image(group, shown, photo) : h('small', {}, 'This photo has no preview.'),
     h('div.actions', {}, canSave && button(`Save the photo (${(photo.size / 1e6).toFixed(1)} MB)`, save)));
 }
 
@@ -52,8 +55,9 @@ const unreadable = () => h('small', {}, 'This photo cannot be shown.');
 /**
  * @param {Group} group
  * @param {Attachment} file
+ * @param {Attachment} original
  */
-async function image({ hhs }, file) {
+async function image({ hhs }, file, original) {
   const id = JSON.stringify(file);
   const onerror = () => setState('unreadable');
 
@@ -64,9 +68,15 @@ async function image({ hhs }, file) {
     redraw();
   }
 
+  /** @param {Attachment} one */
+  async function isOnlyHere(one) {
+    const { here, isElsewhere } = await hhs.attachment(one);
+    return here >= one.size && !isElsewhere;
+  }
+
   // The count of unsent changes leaves files out, and no event reports an upload.
   async function followUpload() {
-    while (!(await hhs.attachment(file)).isElsewhere) {
+    while (await isOnlyHere(original) || await isOnlyHere(file)) {
       setState('unsent');
       await delay(PollMs);
     }

@@ -10,6 +10,7 @@ const Reload = 'This page has lost its data. Reload it.';
 
 /** @type {Table} The reasons for a refused write that no app's rule has worded. */
 const Reasons = [
+  [/at most 15 digits/, 'That number is too large.'],
   [/^the item does not fit|^The rules have no such map/, 'The group’s rules do not know this kind of entry. An owner may have to adopt new rules first.'],
   [/^no rule allows this/, 'The group’s rules do not allow this.'],
   [/^This device was removed\. The write/, 'You made this change just before you or this device left the group. Check whether the others have it.'],
@@ -40,7 +41,9 @@ const Failures = [
   [/cannot decrypt some of the space's changes/, 'This device cannot read the latest changes yet. Try again when another member has been online.'],
   [/keeps one owner/, 'A group needs an owner. First make another member an owner.'],
   [/at most (\d+) owners/, 'A group has at most $1 owners.'],
-  [/at most (\d+) devices in a group/, 'A member has at most $1 devices. Remove one first.'],
+  [/at most (\d+) devices in a group/, 'A member has at most $1 devices, also counting earlier ones. Remove one on another device, under Settings.'],
+  [/is your name for/, 'Another of your devices has had that name.'],
+  [/^a name has/, 'That name has no letters, or invisible ones. Type it again.'],
   [/devices, phrases and open invitations/, 'The group is full. Close the links that you do not need, or remove a member.'],
   [/only an owner/, 'Only an owner can do that.'],
   [/only a manager/, 'Only a manager can do that.'],
@@ -82,6 +85,7 @@ const Warnings = [
   [/can still count despite its dismissal/, 'The change that you gave up may still go through. Do not make it again yet.'],
   [/store is damaged/, 'This browser’s copy is damaged. Some changes are missing until the server has sent them again.'],
   [/browser has deleted the data/, 'This browser has deleted the app’s data. Add this device again with your recovery phrase.'],
+  [/deleted here to free disk space/, 'This browser is full, so it no longer keeps every photo. Free some space on this device.'],
   [/Add or remove each of/, 'Somebody has joined by a link that was closed or used up. Check the list under Members.'],
   [/may not open offline/, 'This page may not open without a connection.'],
   [/invitation works only while/, 'The server does not have your new link yet. Keep this page open and online until it works.'],

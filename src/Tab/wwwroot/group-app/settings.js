@@ -1,8 +1,9 @@
 // The tab for the member's own name, devices and data.
 import { button, Danger, folded } from './controls.js';
 import { devicesCard } from './devices.js';
-import { h } from './dom.js';
+import { guarded, h } from './dom.js';
 import { exportGroup } from './export.js';
+import { filesHint } from './kept-files.js';
 import { nameForm } from './names.js';
 import { notificationsCard } from './notifications.js';
 import { formatSetting, leaveSetting } from './owners.js';
@@ -29,8 +30,8 @@ export function settings(group, app) {
     h('article', { 'data-key': 'data' },
       h('h2', {}, 'Your data'),
       storageHint(),
+      guarded(() => filesHint(group)),
       h('p.hint', {}, 'An export has all of the group’s items, and is not encrypted. Only “Export with files” has the photos.'),
-      h('p.hint', {}, 'A photo in full size may be only on the server, and with the member who added it. So export with files now and then.'),
       h('div.actions', {},
         button('Export', () => exportGroup(group, app.name, { withFiles: false })),
         button('Export with files', () => exportGroup(group, app.name, { withFiles: true })),
@@ -49,12 +50,21 @@ async function signOut({ hhs }, app) {
     return;
   }
   if (!confirm('Delete all your groups from this browser? You come back with your recovery phrase.')) return;
+  await hhs.noteUse({ isSignOut: true }).catch(console.warn);   // the sign-out waits until the server has it
   try {
     await hhs.signOut();
   } catch (failure) {
-    if (/** @type {import('../hhs.js').HhsError} */ (failure).code !== 'Declined') throw failure;
     console.warn(failure);
-    const reason = await hhs.words() ? 'you have not saved your recovery phrase' : 'the server does not have all that this browser has';
-    if (confirm(`You may lose your data and your membership: ${reason}.\n\nSign out anyway?`)) await hhs.signOut({ lose: true });
+    const isDeclined = /** @type {import('../hhs.js').HhsError} */ (failure).code === 'Declined';
+    if (isDeclined && confirm(`${await riskOfSignOut(hhs)}\n\nSign out anyway?`)) await hhs.signOut({ lose: true });
+    else await hhs.noteUse().catch(console.warn);
+    if (!isDeclined) throw failure;
   }
+}
+
+/** @param {Group['hhs']} hhs */
+async function riskOfSignOut(hhs) {
+  if (await hhs.words()) return 'You may lose your data and your membership: you have not saved your recovery phrase.';
+  if ((await hhs.peers()).some(peer => peer.isConnected)) return 'You may lose changes or photos: the server does not have all that this browser has.';
+  return 'You are offline. Changes and photos that are not sent yet are lost, and your other devices list this one until you remove it there.';
 }

@@ -1,6 +1,5 @@
 // Opens the store and the group, and draws the page again after each change.
 import { open } from '../hhs.js';
-import { nameThisDevice } from './devices.js';
 import { deleteDrafts } from './draft-texts.js';
 import { afterDrawing, redraw, show } from './drawing.js';
 import { showError, showStartStatus } from './errors.js';
@@ -72,7 +71,6 @@ async function run(app) {
     show(view);
   });
   askForPersistence();
-  Promise.resolve(whenLive).then(() => nameThisDevice(hhs)).catch(console.warn);   // the list of devices also works without names
   await group.follow(redraw);
 }
 
@@ -95,7 +93,7 @@ async function openStore(store, syncAfter) {
     store,
     peers: [relay],
     syncAfter,
-    fetchMax: 0,   // a file is downloaded only when a screen shows it
+    fetchMax: 0,   // until keepFiles knows the member's right
     onLoading: part => showStartStatus(`Starting… ${Math.round(100 * part)}%`),
   });
   keepRelease().catch(failure => addWarning(`This page may not open offline: ${failure}`));
