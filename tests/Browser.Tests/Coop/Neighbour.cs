@@ -62,9 +62,6 @@ internal sealed class Neighbour(IPage page)
         return await page.EvaluateFunctionAsync<string>("label => fieldOf(label).value", label);
     }
 
-    /// <summary>Chooses a new photo of random pixels. It hardly compresses, so 1,000 pixels a side make about 0.8 MB, and a preview of 0.5 MB.</summary>
-    public Task ChoosePhotoAsync(int side) => UntilAsync("side => Boolean(fieldOf('Photo')) && choosePhoto(side)", side);
-
     public async Task<string> WriteDownPhraseAsync()
     {
         await ClickAsync("Show the phrase");
@@ -119,15 +116,8 @@ internal sealed class Neighbour(IPage page)
     public Task SeesAtRedrawAsync(string text) => UntilAsync("text => dispatchEvent(new Event('focus')) && textOf(document.body).includes(text)", text);
 
     /// <summary>Noise does not compress, so this picture is large enough to get a preview.</summary>
-    public Task ChoosePhotoAsync(bool isReadable = true) => UntilAsync("""
-        async isReadable => {
-          const canvas = new OffscreenCanvas(340, 340), image = new ImageData(340, 340), chosen = new DataTransfer();
-          image.data.set(image.data.map((_, at) => at % 4 === 3 ? 255 : 256 * Math.random()));
-          canvas.getContext('2d').putImageData(image, 0, 0);
-          chosen.items.add(new File([isReadable ? await canvas.convertToBlob() : 'x'], 'photo.png', { type: 'image/png' }));
-          return fieldOf('Photo') && Boolean(fieldOf('Photo').files = chosen.files);
-        }
-        """, isReadable);
+    public Task ChoosePhotoAsync(bool isReadable = true, int side = 340) =>
+        UntilAsync("(side, isReadable) => Boolean(fieldOf('Photo')) && choosePhoto(side, isReadable)", side, isReadable);
 
     public Task SeesPhotoAsync() => UntilAsync("() => document.querySelector('article img')?.naturalWidth > 0");
 
@@ -202,11 +192,11 @@ internal sealed class Neighbour(IPage page)
         window.textOf = element => (element?.innerText ?? '').replace(/\s+/g, ' ').trim();
         window.fieldOf = label => document.querySelector(`[aria-label="${label}"]:not([inert] *)`);
         window.typeInto = (label, value) => Object.assign(fieldOf(label), { value }).dispatchEvent(new Event('input', { bubbles: true }));
-        window.choosePhoto = async side => {
+        window.choosePhoto = async (side, isReadable = true) => {
           const canvas = new OffscreenCanvas(side, side), chosen = new DataTransfer();
           const pixels = new Uint8ClampedArray(4 * side * side).map((_, at) => at % 4 === 3 ? 255 : 256 * Math.random());
           canvas.getContext('2d').putImageData(new ImageData(pixels, side), 0, 0);
-          chosen.items.add(new File([await canvas.convertToBlob({ type: 'image/jpeg' })], 'garden.jpg', { type: 'image/jpeg' }));
+          chosen.items.add(new File([isReadable ? await canvas.convertToBlob() : 'x'], 'photo.png', { type: 'image/png' }));
           return Object.assign(fieldOf('Photo'), { files: chosen.files }).dispatchEvent(new Event('input', { bubbles: true }));
         };
         window.part = text => text ? [...document.querySelectorAll('article, .message, .bar')].findLast(one => textOf(one).includes(text)) : document.body;

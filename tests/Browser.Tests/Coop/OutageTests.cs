@@ -57,7 +57,7 @@ public sealed class OutageTests(ChromiumFixture chromium) : IClassFixture<Chromi
         var members = await app.GatherAsync(chromium, "Bob", "Ann");
         var (bob, ann) = (members[0], members[1]);
         await ann.TypeAsync(Editor, "Our garden");
-        await ann.ChoosePhotoAsync(side: 1000);
+        await ann.ChoosePhotoAsync(side: 600);
         var cut = app.ConnectForAsync(BytesBeforeCut);
         await ann.ClickAsync("Post");
         await SeesCutAsync(cut);
@@ -108,7 +108,7 @@ public sealed class OutageTests(ChromiumFixture chromium) : IClassFixture<Chromi
         await ann.ClickAsync("Post");
         await ann.SeesAsync("Free some space");
         Assert.Equal("Our garden", await ann.TextInAsync(Editor));
-        await ann.ChoosePhotoAsync(side: 100);
+        await ann.ChoosePhotoAsync();
         await ann.SeesAsync("This browser has no room to keep the file that you chose for later.");
         await ann.OpenAsync("Polls");
         await ann.OpenAsync("Forum");

@@ -37,14 +37,14 @@ public sealed class WebKitAppTests(ChromiumFixture chromium) : IClassFixture<Chr
     private async Task PostAPhotoAsync(Neighbour bob)
     {
         await TypeAsync(Editor, "Our garden");
-        await UntilAsync("await choosePhoto(600)");
+        await UntilAsync("await choosePhoto(340)");
         await ClickAsync("Post");
         await bob.SeesPhotoAsync();
         await UntilAsync($"fieldOf('{Editor}').value === ''");
 
         await TypeAsync(Editor, "Who has a ladder?");
         await _webKit.ReloadAsync();
-        await UntilAsync($"{IsAllSaved} && document.querySelector('article img')?.naturalWidth === 600");
+        await UntilAsync($"{IsAllSaved} && document.querySelector('article img')?.naturalWidth === 340");
         await UntilAsync($"fieldOf('{Editor}').value === 'Who has a ladder?'");
     }
 
