@@ -18,7 +18,7 @@ export async function bank(group) {
     return group.personRow(person, '',
       minutes === undefined
         ? [h('small', {}, 'no account'), group.action('Open account', [['Accounts', 'put', person, { minutes: 120 }]])]
-        : [minutes !== finalMinutes && h('span.badge.pending', {}, `${finalMinutes} min are saved`), h('b', {}, `${minutes} min`)]);
+        : [h('b', {}, `${minutes} min`), minutes !== finalMinutes && h('span.badge.pending', {}, `${finalMinutes} min are saved`)]);
   }
 
   /**
