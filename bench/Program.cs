@@ -97,6 +97,8 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             a => RelayCostScenario.RunAsync(output, new(a.Int("DEVICES"), a.Int("WRITES"), a.Int("LONE-WRITES"), a.Int("ROUNDS"), a.Rest))),
         new("return-visit POSTS=2000 ROUNDS=5 OPTION...", "A return visit to the template, beside plain HTML, Jazz and another build.",
             a => ReturnVisitScenario.RunAsync(output, a.Int("POSTS"), a.Int("ROUNDS"), a.Rest)),
+        new("long-forum POSTS=20000 SHOWN=300 ROUNDS=5 OPTION...", "A post below a long list, and a search, in the co-op's page.",
+            a => LongForumScenario.RunAsync(output, a.Int("POSTS"), a.Int("SHOWN"), a.Int("ROUNDS"), a.Rest)),
         new("group-trace FILE=", "Replays an editing trace through a group, and checks the final text.", a => GroupTraceScenario.RunAsync(output, a["FILE"])),
         new("group-years MEMBERS=200 DEPARTURES=1000 TRANSACTIONS=100000 ITEMS=5000", "A group after ten years, beside a fresh one.",
             a => TenYearsScenario.RunAsync(output, a.Int("MEMBERS"), a.Int("DEPARTURES"), a.Int("TRANSACTIONS"), a.Int("ITEMS"))),

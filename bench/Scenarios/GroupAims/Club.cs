@@ -8,6 +8,8 @@ namespace Hhs.Bench.GroupAims;
 /// <summary>A copy of a <see cref="ClubHistory"/> on its founder's node, which seals. Each measured device gets a copy of its own.</summary>
 internal sealed class Club(HhsNode node, GroupHandle group, int storedSeals) : IAsyncDisposable
 {
+    public string Address => $"{node.KeyId}@{node.Peers.Listening[0]}";
+
     public static async Task<Club> StartAsync(MemoryGroupStore logs, params string[] origins)
     {
         var journal = new MemoryJournal();

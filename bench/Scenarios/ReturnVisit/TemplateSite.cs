@@ -20,13 +20,19 @@ internal sealed class TemplateSite(string name, string folder, VisitTimer timer,
 
     public string Address { get; } = $"http://127.0.0.1:{FreePort()}/";
 
+    /// <summary>The app's screens and rules, as a folder of the repository.</summary>
+    public string AppFiles { get; init; } = "samples/Templates/Group/wwwroot";
+
+    /// <summary>A script that runs after the probe, and can use its functions.</summary>
+    public string FurtherProbe { get; set; } = "";
+
     private string WebRoot => Path.Combine(folder, name);
 
     private string WebFolder => other?.WebFolder ?? Site.Folder!;
 
     public Task StartAsync(string posts)
     {
-        CopyToWebRoot(Checkout.At(TemplateFiles));
+        CopyToWebRoot(Checkout.At(AppFiles));
         File.Copy(Path.Combine(WebFolder, Loader), Path.Combine(WebRoot, Loader));
         return ServeAsync(posts);
     }
@@ -44,7 +50,7 @@ internal sealed class TemplateSite(string name, string folder, VisitTimer timer,
     private async Task ServeAsync(string posts)
     {
         string probed = Path.Combine(WebRoot, Loader);
-        await File.WriteAllTextAsync(probed, $"{{ {timer.Script("visit-probe.mjs")} }}\n{await File.ReadAllTextAsync(probed)}");
+        await File.WriteAllTextAsync(probed, $"{{ {timer.Script("visit-probe.mjs")};\n{FurtherProbe} }}\n{await File.ReadAllTextAsync(probed)}");
         await File.WriteAllTextAsync(Path.Combine(WebRoot, "found.js"), timer.Script("visit-founder.mjs"));
         await File.WriteAllTextAsync(Path.Combine(WebRoot, "found.html"), """<!DOCTYPE html><script type="module" src="found.js"></script>""");
         await File.WriteAllTextAsync(Path.Combine(WebRoot, "posts.json"), posts);
@@ -96,5 +102,4 @@ internal sealed class TemplateSite(string name, string folder, VisitTimer timer,
     }
 
     private const string Loader = "group-app-loader.js";
-    private const string TemplateFiles = "samples/Templates/Group/wwwroot";
 }
