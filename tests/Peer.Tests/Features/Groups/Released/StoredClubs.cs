@@ -16,6 +16,7 @@ namespace Hhs.Peer.Tests.Groups;
 /// <remarks>
 /// The relay and Ann, who owns the group, have SQLite stores. Bob has the files of a page. Eve was a manager and is removed, so a second base follows.
 /// Ann and Bob each have a snapshot, a refused loan in the review, and a post in the outbox. One post has a file, and one invitation is open.
+/// From format 2 on, the group also has the <see cref="StoredBills"/>, and each outbox has typing.
 /// </remarks>
 public abstract class StoredClubs : Apps
 {
@@ -35,14 +36,18 @@ public abstract class StoredClubs : Apps
         {
             var (ofAnn, ofBob) = (await OpenAsync(ann), await OpenAsync(bob));
             string eve = (await ofAnn.MembersAsync(Cancel)).Single(member => member.Right == MemberRight.Manage).Person;
+            var bills = await StoredBills.OpenAsync(ann);
+            await bills.WriteBeforeBaseAsync();
             await ofAnn.RemoveAsync(eve, cancel: Cancel);
+            await Eventually.Holds(async () => await BasesAsync(ann, ofAnn) >= 2, "Ann has published the second base");
+            await bills.WriteAfterBaseAsync();
             var file = await ann.Attachments.AddAsync(new MemoryStream(Encoding.UTF8.GetBytes(Plan)), "plan.txt", cancel: Cancel);
             Assert.True(await (await PostAsync(ofAnn, "plan", file)).WhenFinalAsync(Cancel));
             await Eventually.Holds(async () => (await ann.Attachments.StatusAsync(file, Cancel)).IsElsewhere, "the relay has the file");
             await Eventually.Holds(async () => (await bob.Attachments.StatusAsync(file, Cancel)).Here == file.Size, "Bob has the file");
             await HasFinalAsync(ofBob, "hello", "plan");
             await File.WriteAllTextAsync(FolderOf("invitation.txt"), await ofAnn.InviteAsync(MemberRight.Write, cancel: Cancel), Cancel);
-            await Eventually.Holds(() => HasBasesAndInvitationAsync(bob, ofBob), "Bob has the whole roster");
+            await Eventually.Holds(async () => await ofBob.LinksAsync(Cancel) is [{ Used: 0 }], "Bob has the whole roster");
             await SyncAsync(ann);
             await SyncAsync(bob);
         }
@@ -51,6 +56,7 @@ public abstract class StoredClubs : Apps
             await using var offline = StartDevice(name, relay: null);
             var club = await OpenAsync(offline);
             await PostAsync(club, $"unsent of {name}");
+            await (await StoredBills.OpenAsync(offline)).TypeOfflineAsync(name);
             await Eventually.Holds(() => offline.Opened.Journal.Persistent!.Snapshots!.Read(club.Id) is not null, "the group has a snapshot");
         }
     }
@@ -107,11 +113,8 @@ public abstract class StoredClubs : Apps
         }
     }
 
-    private static async Task<bool> HasBasesAndInvitationAsync(HhsPeer device, IGroup<Club> club)
-    {
-        var log = await new GroupHandle(await device.FollowAsync(club.Id, Cancel)).LogAsync();
-        return log.Seals.Count(seal => seal.Action == "base") >= 2 && await club.LinksAsync(Cancel) is [{ Used: 0 }];
-    }
+    private static async Task<int> BasesAsync(HhsPeer device, IGroup<Club> club) =>
+        (await new GroupHandle(await device.FollowAsync(club.Id, Cancel)).LogAsync()).Seals.Count(seal => seal.Action == "base");
 
     private static Task<TransactionOutcome> BorrowAsync(IGroup<Club> club) => club.TransactAsync((all, tx) => tx.Put(all.Loans, "drill", new(club.Me)), Cancel);
 
@@ -125,9 +128,10 @@ public abstract class StoredClubs : Apps
 
     protected const string Plan = "Dig on Monday.";
 
-    private const string Rules = """
+    private const string Rules = $$"""
         { "maps": { "Posts": { "add": { "Post in your own name.": "after.by == author" } },
-                    "Loans": { "add": { "Borrow for yourself.": "after.by == author" } } } }
+                    "Loans": { "add": { "Borrow for yourself.": "after.by == author" } },
+                    "Bills": {{StoredBills.Rules}} } }
         """;
 
     private sealed class ShiftedClock : TimeProvider
