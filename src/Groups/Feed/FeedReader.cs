@@ -25,7 +25,7 @@ internal sealed class FeedReader
     public FeedPage Read(FeedQuery query)
     {
         var (after, only) = (query.After is null ? null : FeedPosition.TryParse(query.After), query.Only);
-        if (_parts.Loader.FirstChapter is not { } first || !HasRead(_parts.Reader.Final?.Place)) return new([], query.After, FeedNext.AfterChange);
+        if (_parts.Loader.FirstChapter is not { } first || !HasRead(_parts.Reader.Final?.Place)) return ReadWithoutChapters(query);
         if (after is null || Roster.FindChapter(after.Place.ChapterId)?.Index < first.Index) return ReadFrom(first, after, only);
         if (HasRead(after.Place)) return ReadAfter(after, only);
 
@@ -49,6 +49,11 @@ internal sealed class FeedReader
         if (_awaited.Find(place) is not { } deadline) _awaited.Set(place, deadline = new(_parts.Environment.Elapsed() + ArrivalTimeout));
         return _parts.Environment.Elapsed() < deadline.Value;
     }
+
+    // The device still shows a state that it is about to replace. A feed waits for the next one, but a history must not look empty.
+    private FeedPage ReadWithoutChapters(FeedQuery query) => query.Only is null || _parts.Reader.Final is null
+        ? new([], query.After, FeedNext.AfterChange)
+        : GapAt(Present(), query.Only) with { Next = FeedNext.AfterChange };
 
     // Reading continues with the oldest kept state. If no number has risen since the position, nothing was missed.
     private FeedPage ReadFrom(Chapter first, FeedPosition? dropped, FeedItem? only)
@@ -77,7 +82,7 @@ internal sealed class FeedReader
     private void ReadNext(FinalState replay, FeedSlice slice, long startOrder)
     {
         var chapter = Roster.FindChapter(replay.Place.ChapterId)!;
-        if (_parts.Seeds.Of(chapter) is not { Key: { } key, Place.Count: var keyBlock } || replay.Place.Count == _parts.Logs.Chapters.CountOf(chapter))
+        if (_parts.Reader.KeyOf(chapter) is not var (key, keyBlock) || replay.Place.Count == _parts.Logs.Chapters.CountOf(chapter))
         {
             replay.Enter(Roster.Chapters[chapter.Index + 1]);
             return;

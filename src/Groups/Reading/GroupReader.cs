@@ -79,6 +79,14 @@ internal sealed class GroupReader(GroupLogs logs, ChapterSeeds seeds, BaseLoader
         if (Bookmark.In(logs.Diary) is { } mark && !isKept(mark.Place.ChapterId)) logs.Diary.Remove(Note.ReadUpTo);
     }
 
+    /// <summary>Returns the key with which a chapter was read and the number of its block, or null if the chapter is empty.</summary>
+    /// <remarks>An ended chapter has no seed until it is whole, although the device may have read its first blocks.</remarks>
+    public (byte[] Key, int Block)? KeyOf(Chapter chapter)
+    {
+        if (seeds.Of(chapter) is { Key: { } key, Place: { } place }) return (key, place.Count);
+        return Bookmark.In(logs.Diary) is { } mark && mark.Place.ChapterId == chapter.Id ? (mark.Key, seeds.KeyBlockIn(logs.Chapters.Of(chapter))) : null;
+    }
+
     /// <summary>Reads the kept chapters again, and returns their writes with the verdicts, the oldest first.</summary>
     public IEnumerable<(OpenedWrite Write, int At, SettledVerdict Verdict)> History()
     {

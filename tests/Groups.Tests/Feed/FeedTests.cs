@@ -129,6 +129,28 @@ public sealed class FeedTests
         Assert.Equal(["gap +a"], PagesOf(reader, lost).SelectMany(page => page.Writes).Select(Describe));
     }
 
+    [Theory]
+    [InlineData(false, false), InlineData(false, true), InlineData(true, false)]
+    public void The_feed_and_a_history_can_be_read_at_each_step_of_catching_up(bool isForgotten, bool restarts)
+    {
+        var bob = _network.Join("bob1");
+        Ann.Take("a");
+        _network.Settle();
+        _network.Disconnect(bob);
+        Ann.Take("b");
+        _network.Settle();
+        TestNetwork.RequireDone(Ann.Do(actions => isForgotten ? actions.Forget() : actions.EndChapter()));
+
+        _network.Connect(bob, Relay);
+        while (bob.Roster.Head.Id != Ann.Roster.Head.Id) Assert.True(_network.DeliverOne());
+        if (restarts) bob.Restart(snapshot: GroupSnapshot.Save(bob.Replica.Parts, indexes: null));
+
+        Assert.Equal(["a"], bob.FinalSeats.Keys);
+        if (!isForgotten) Assert.Equal(["+a"], Read(bob, after: null).Select(Describe));
+        do Assert.NotEmpty(PagesOf(new(bob.Replica.Parts), after: null, new("Seats", "a")).SelectMany(page => page.Writes));
+        while (_network.DeliverOne());
+    }
+
     [Fact]
     public void An_undone_position_gives_a_gap_with_the_present_items()
     {
@@ -170,10 +192,10 @@ public sealed class FeedTests
 
     private static FeedWrite[] Read(TestNode device, string? after) => [.. PagesOf(new(device.Replica.Parts), after).SelectMany(page => page.Writes)];
 
-    private static List<FeedPage> PagesOf(FeedReader reader, string? after)
+    private static List<FeedPage> PagesOf(FeedReader reader, string? after, FeedItem? only = null)
     {
-        List<FeedPage> pages = [reader.Read(new(after, null))];
-        while (pages[^1].Next == FeedNext.Now) pages.Add(reader.Read(new(pages[^1].End, null)));
+        List<FeedPage> pages = [reader.Read(new(after, only))];
+        while (pages[^1].Next == FeedNext.Now) pages.Add(reader.Read(new(pages[^1].End, only)));
         return pages;
     }
 
