@@ -25,8 +25,8 @@ internal static class ReasonQuotes
     /// <summary>Returns true if a write has values that it expects of an item, in a <c>was</c> or a condition.</summary>
     public static bool HasQuotes(this OpenedWrite write) => OperationsOf(write).Any(HasQuotes) || FindEquals(write.Transaction["require"]) is not null;
 
-    /// <summary>Returns a reason if a live write quotes a value that is gone.</summary>
-    /// <remarks>It is live because somebody else has written its new value, or because another alternative of its condition holds.</remarks>
+    /// <summary>Returns a reason if a write quotes a value that is gone.</summary>
+    /// <remarks>It can still be live, because somebody else has written its new value, or because another alternative of its condition holds.</remarks>
     public static SettledReason? FindStaleQuote(this OpenedWrite write, GroupItems before)
     {
         if (EqualsIn(write.Transaction["require"]).Any(condition => QuotesOtherValue(condition, before))) return ConditionFails;
@@ -34,7 +34,7 @@ internal static class ReasonQuotes
         foreach (var operation in OperationsOf(write))
         {
             var (map, payload) = (operation.Text("member")!, (Literal.Map)operation["payload"]!);
-            var (items, key) = (changed.GetValueOrDefault(map) ?? before[map]!, GroupPayloads.KeyOf(payload));
+            var (items, key) = (changed.GetValueOrDefault(map) ?? before[map] ?? ItemMap.Empty, GroupPayloads.KeyOf(payload));
             if (ItemConflicts.QuotesOtherValue(payload, items[key])) return new SettledReason.RuleFails(map, key, ItemConflicts.Reason);
             changed[map] = items.Apply(payload, out _) ?? items;
         }

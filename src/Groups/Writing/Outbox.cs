@@ -110,15 +110,18 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
         foreach (var write in _withNewSyntax.Select(id => _byId[id]).Order(Order).ToList()) GiveUp(write, RaiseUndone);
     }
 
-    /// <summary>Once after each erasure, moves the unsent writes that may quote erased values to the review.</summary>
+    /// <summary>Once when an erasure may have begun, and once after it, moves the unsent writes that may quote erased values to the review.</summary>
     /// <param name="items">The final items.</param>
     /// <param name="highestSent">Returns the highest number of a device that is encrypted into the present chapter.</param>
     public void CheckAfterErasure(GroupItems items, Func<KeyId, long> highestSent)
     {
         var roster = logs.Roster;
-        if (roster.ForgottenAt is not { Id: var erasure } || logs.Diary.Has(Note.CheckedErasure, erasure)) return;
+        ContentHash[] seals = [.. new[] { roster.ForgottenAt, FindOwnersEnd() }.OfType<JudgedSeal>().Select(seal => seal.Id)];
+        if (Array.TrueForAll(seals, seal => logs.Diary.Has(Note.CheckedErasure, seal))) return;
+        bool isErased = roster.ForgottenAt is { } erasure && !logs.Diary.Has(Note.CheckedErasure, erasure.Id);
         foreach (var (earlier, _) in logs.Diary.All(Note.CheckedErasure)) logs.Diary.Remove(Note.CheckedErasure, earlier);
-        logs.Diary.Put(Note.CheckedErasure, erasure, default);
+        foreach (var seal in seals) logs.Diary.Put(Note.CheckedErasure, seal, default);
+        if (isErased) review.RemoveStaleQuotes(items);
         foreach (var write in _byId.Values.Order(Order).ToList())
         {
             var sealedNow = write with { SealedAt = roster.Present.HasTime ? environment.Seconds() : null };
@@ -128,9 +131,18 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
                 items = after;
                 continue;
             }
-            GiveUp(write.WithoutQuotes(), reason.WithoutQuotes());
+            GiveUp(isErased ? write.WithoutQuotes() : write, isErased ? reason.WithoutQuotes() : reason);
             logs.Diary.Compact();
         }
+    }
+
+    // An erasure begins with such an end, and keeps the chapter of its base. The owner's device may go offline between the two.
+    private JudgedSeal? FindOwnersEnd()
+    {
+        var roster = logs.Roster;
+        var sinceBase = roster.Chapters.Skip(roster.ChapterAt(roster.Bases is [.., var newest] ? newest.Number : 0).Index + 1);
+        return sinceBase.Select(chapter => roster.Line[chapter.Start]).LastOrDefault(seal =>
+            seal.Kind == EntryKind.End && roster.FindReader(seal.Author)?.Kind == ReaderKind.Device && roster.PowerOf(seal.Author) == Right.Own);
     }
 
     private void GiveUp(KeyId device, long numberMax, SettledReason reason)

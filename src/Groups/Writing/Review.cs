@@ -83,13 +83,23 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
         // A write that was refused on another line may have been sealed again on this one.
         var settled = old.Keys.Where(write => logs.Roster.FindChapter(old[write]) is not null);
         foreach (var write in settled.Except(items.Select(item => item.Key))) logs.Diary.Remove(Note.Refused, write);
-        RemoveQuotes(old.ContainsKey);
+        RemoveQuotes(write => old.ContainsKey(write.Id));
     }
 
     /// <summary>Forgets the values that the adopted reasons quote. They may have come after the last drop, or the first chapter may be kept.</summary>
     public void OnOldSpaceDeleted()
     {
-        RemoveQuotes(RefusalsIn(chapter => chapter == logs.Roster.Chapters[0].Id).ContainsKey);
+        var adopted = RefusalsIn(chapter => chapter == logs.Roster.Chapters[0].Id);
+        RemoveQuotes(write => adopted.ContainsKey(write.Id));
+        logs.Diary.Compact();
+    }
+
+    /// <summary>Forgets the quotes of values that the items no longer have. Their writes may be older than an erasure, and a retry would send them.</summary>
+    public void RemoveStaleQuotes(GroupItems items)
+    {
+        var stale = Stored().Where(each => each.Write.FindStaleQuote(items) is not null).Select(each => each.Write.Id).ToHashSet();
+        if (stale.Count == 0) return;
+        RemoveQuotes(write => stale.Contains(write.Id));
         logs.Diary.Compact();
     }
 
@@ -99,11 +109,11 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
         .ToDictionary();
 
     // All items are put again, so that they keep their order.
-    private void RemoveQuotes(Predicate<ContentHash> isOld)
+    private void RemoveQuotes(Predicate<OpenedWrite> isOld)
     {
         foreach (var (write, reason) in Stored())
         {
-            var (keptWrite, keptReason) = isOld(write.Id) ? (write.WithoutQuotes(), reason.WithoutQuotes()) : (write, reason);
+            var (keptWrite, keptReason) = isOld(write) ? (write.WithoutQuotes(), reason.WithoutQuotes()) : (write, reason);
             Save(keptWrite, keptReason);
             if (keptReason != reason || !keptWrite.Transaction.Equals(write.Transaction)) Show(keptWrite, keptReason);
         }

@@ -147,6 +147,36 @@ public sealed class ConflictTests
         Assert.Equal<ContentHash>([write], bob.Review.Keys);
     }
 
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public void No_quote_outlasts_an_erasure_that_was_interrupted_or_that_leaves_the_outcome_of_its_write_unknown(bool isInterrupted)
+    {
+        var network = TestNetwork.Started();
+        var (ann, bob) = (network.Ann, network.Join("bob1"));
+        ann.Take("a", note: "secret");
+        network.Settle();
+        network.Disconnect(bob);
+        var write = bob.Write([], GroupPayloads.Update("a", Literal.Map.Of(("note", ""))).With("was", Literal.Map.Of(("note", "secret"))));
+        var backup = bob.Store.Copy();
+        if (!isInterrupted) network.Sync(network.Relay, bob);
+        bob.Restart(backup);
+        ann.Free("a");
+        network.Settle();
+
+        var call = ann.Actions.Forget();
+        ann.Advance();
+        while (network.Relay.Roster.Chapters.Count == 1) Assert.True(network.DeliverOne());
+        network.Disconnect(ann);
+        if (isInterrupted) network.Sync(network.Relay, bob);
+        network.Sync(network.Relay, ann);
+        network.Sync(network.Relay, bob);
+
+        TestNetwork.RequireDone(call);
+        Assert.Empty(ann.Replica.History());
+        Assert.Equal<ContentHash>([write], bob.Review.Keys);
+        Assert.Equal(-1, Assert.Single(bob.Replica.Parts.Logs.Diary.All(Note.ReviewItem)).Value.Span.IndexOf("secret"u8));
+    }
+
     private static Literal.Map Claim(TestNode device) =>
         GroupPayloads.Put("a", Literal.Map.Of(("by", $"{device.Person!.Id}"), ("note", ""))).With("was", Literal.Map.Empty);
 
