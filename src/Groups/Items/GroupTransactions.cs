@@ -26,12 +26,12 @@ internal static class GroupTransactions
 
     /// <summary>Parses a transaction that has passed <see cref="CheckForm"/>.</summary>
     public static SpaceEntry Parse(Literal.Map transaction, Func<string, MemberDefinition> mapNamed) =>
-        IsAmendment(transaction) ? new Amendment(RulesOf(transaction), transaction.Text("key")) : TransactionReader.ReadChecked(transaction, mapNamed);
+        IsAmendment(transaction) ? Amendment.Of(RulesOf(transaction), transaction) : TransactionReader.ReadChecked(transaction, mapNamed);
 
     /// <summary>Returns the lowest format of a group that has a transaction which has passed <see cref="CheckForm"/>.</summary>
     public static int FormatOf(Literal.Map transaction)
     {
-        if (IsAmendment(transaction)) return RulesOf(transaction).Format;
+        if (IsAmendment(transaction)) return transaction.Has("was") ? 2 : RulesOf(transaction).Format;
         int format = 1;
         foreach (var operation in ((Literal.Array)transaction["ops"]!).Items)
             format = Math.Max(format, WriteFormats.FormatOf((Literal.Map)((Literal.Map)operation)["payload"]!));

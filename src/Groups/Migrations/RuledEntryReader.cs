@@ -45,7 +45,7 @@ internal sealed class RuledEntryReader(ObjectScope scope, MapNames maps)
         {
             "transact" => TransactionReader.Read(payload, _mapNamed, out why),
             "resolve" => ReadResolve(payload, at, out why),
-            "rules" => RuleBook.TryRead(payload.Text("text")!, out why) is { } rules ? new Amendment(rules, payload.Text("key")) : null,
+            "rules" => RuleBook.TryRead(payload.Text("text")!, out why) is { } rules ? Amendment.Of(rules, payload) : null,
             _ => new SpaceEntry.Seal(""),
         };
         if (entry is not (SpaceEntry.Transact or Amendment) || GroupTransactions.FormatOf(payload) == GroupLimits.FirstFormat) return entry;

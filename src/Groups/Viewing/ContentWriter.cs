@@ -125,6 +125,7 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
         {
             if (transaction["ops"] is Literal.Array { Items: [] }) return RefusalOf(OnlyNotice);
             if (outbox.WhyNotWritable is { } unwritable) return new(unwritable);
+            if (GroupTransactions.IsAmendment(transaction)) transaction = Amendment.Replacing(view.Shown.Rules, transaction, view.OwnAuthor);
             if (IsUndoneItem(known)) transaction = GroupConflicts.Overwriting(transaction, now.Settlement.Explain(id)!, now.Settlement);
             if (SettleConflicts(known, now, ref transaction) is { } unseen) return unseen;
             if (WhyUnfit(transaction) is { } unfit) return new(unfit);

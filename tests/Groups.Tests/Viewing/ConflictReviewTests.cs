@@ -110,6 +110,24 @@ public sealed class ConflictReviewTests
         Assert.Contains("raise its format", _group.RefusalOf(Shop.Transact(Shop.Stock, put)).Why.Detail, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("Hers", true), InlineData("Others", false)]
+    public void New_rules_replace_only_the_rules_that_their_author_has_seen_until_she_retries(string map, bool isConflict)
+    {
+        var (own, others) = (Shop.RulesWith(map), Shop.RulesWith("Others"));
+        var write = Assert.IsType<ObjectProtocol.Applied>(_group.Apply(new RuleMessages.SetRules(own, null))).Entry;
+        Assert.Equal(2, GroupTransactions.FormatOf(_group.Pending[0].Transaction));
+        _group.Seal(_group.NewWrite(GroupPayloads.Rules(others)) with { Author = Shop.Ann });
+        _group.SealPending();
+        Assert.Equal((others, isConflict), (_group.Final.Rules.Text, _group.Review.ContainsKey(write)));
+        if (!isConflict) return;
+
+        Assert.Contains("changed the rules meanwhile", ReasonInReview(), StringComparison.Ordinal);
+        _group.Write(SpacePayloads.Resolve(write, isRetried: true));
+        _group.SealPending();
+        Assert.Equal(own, _group.Final.Rules.Text);
+    }
+
     private ContentHash LoseAgainstBob(int format)
     {
         _group.View.Format = format;

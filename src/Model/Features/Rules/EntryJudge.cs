@@ -42,6 +42,7 @@ internal static class EntryJudge
     private static SettledReason.RuleFails? Amend(Amendment amendment, RuleAuthor author, MapNames maps, ref GroupSpaceState state)
     {
         if (RuleJudge.JudgeAmendment(state.Rules, author, MapsOf(state, maps), amendment.Key, amendment.Rules.Text) is { } reason) return reason;
+        if (amendment.FindConflict(state.Rules) is { } conflict) return conflict;
         var earlier = state.Rules.Maps;
         state = HistoryRecorder.DropUnwanted(WithRules(state, amendment.Rules, maps), maps);
         if (state.Members.Count > MapsEverMax) return TooManyMaps;

@@ -143,7 +143,7 @@ internal abstract class GroupSpace : ISpaceFormat
         switch (payload.Text("action"))
         {
             case "transact": return TransactionReader.Read(payload, name => Maps[name], out why);
-            case "rules": return RuleBook.TryRead(payload.Text("text")!, out why) is { } rules ? new Amendment(rules, payload.Text("key")) : null;
+            case "rules": return RuleBook.TryRead(payload.Text("text")!, out why) is { } rules ? Amendment.Of(rules, payload) : null;
         }
         why = WriteFormats.OtherAction;
         return null;

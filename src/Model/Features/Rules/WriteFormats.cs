@@ -15,7 +15,7 @@ internal static class WriteFormats
 
     private static readonly PayloadFormat Operation = new(("member", true, MapName), ("payload", true, literal => literal is Literal.Map));
 
-    private static readonly PayloadFormat Rules = Entry(("text", true, IsText), ("key", false, Key));
+    private static readonly PayloadFormat Rules = Entry(("text", true, IsText), ("key", false, Key), ("was", false, PayloadFormat.Hash));
 
     private static readonly PayloadFormat Transact = Entry(
         ("require", true, PayloadFormat.ArrayOf(PayloadFormat.Anything, Limits.TransactionConditionsMax)),

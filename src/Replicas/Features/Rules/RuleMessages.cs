@@ -10,8 +10,9 @@ internal static class RuleMessages
     /// <summary>Replaces the rules. The present rules see <paramref name="Key"/> as <c>key</c>.</summary>
     public sealed record SetRules(string Text, string? Key) : SpaceMessages.Command
     {
-        internal override Literal.Map PayloadFor(ReplicatedSpace space, DagVersion at) =>
-            GroupSpace.Of(space) is null ? throw new ArgumentException(NoRules.Detail) : GroupPayloads.Rules(Text, Key);
+        internal override Literal.Map PayloadFor(ReplicatedSpace space, DagVersion at) => GroupSpace.Of(space) is { } group
+            ? Amendment.Replacing(group.RulesAt(at), GroupPayloads.Rules(Text, Key), group.OwnAuthor)
+            : throw new ArgumentException(NoRules.Detail);
     }
 
     /// <summary>A query for the text of the rules.</summary>
