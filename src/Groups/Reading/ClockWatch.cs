@@ -4,12 +4,13 @@ namespace Hhs.Groups;
 internal sealed class ClockWatch
 {
     private readonly GroupEnvironment _environment;
+    private readonly Diary _diary;
     private long _sealedAt;    // The time of the newest seal that was read.
     private long _writtenAt;   // This device's time at the newest of its writes that was read.
 
-    public ClockWatch(OwnKeys own, GroupReader reader, GroupEnvironment environment)
+    public ClockWatch(Diary diary, OwnKeys own, GroupReader reader, GroupEnvironment environment)
     {
-        _environment = environment;
+        (_diary, _environment) = (diary, environment);
         reader.Replaced += (_, _) => (_sealedAt, _writtenAt) = (0, 0);
         reader.Judged += (write, _, _, _) =>
         {
@@ -20,20 +21,23 @@ internal sealed class ClockWatch
     }
 
     /// <summary>True if the newest seal is far ahead of this device's clock, or far older than its newest sealed write.</summary>
-    /// <remarks>A device's numbers stay high after its clock was ahead. A number that lies in the future therefore tells nothing.</remarks>
-    public bool IsOff
+    public bool IsOff => _sealedAt - _environment.Seconds() > SecondsMax || (IsNumberTime && _writtenAt - _sealedAt > SecondsMax);
+
+    /// <summary>Notes a number that lies in the future, as after the correction of a clock that was ahead. It tells nothing once its time has come.</summary>
+    public void Advance()
     {
-        get
-        {
-            long now = _environment.Seconds();
-            return _sealedAt - now > SecondsMax || (_writtenAt <= now && _writtenAt - _sealedAt > SecondsMax);
-        }
+        if (_writtenAt - _environment.Seconds() > SecondsMax && _writtenAt != FutureNumber)
+            _diary.Put(Note.FutureNumber, default, new FieldWriter().Long(_writtenAt).ToArray());
     }
 
     /// <summary>Adds the times to a snapshot, because a start from that reads no earlier seal.</summary>
     public void Save(FieldWriter writer) => writer.Long(_sealedAt).Long(_writtenAt);
 
     public void Restore(FieldReader reader) => (_sealedAt, _writtenAt) = (reader.Long(), reader.Long());
+
+    private bool IsNumberTime => _writtenAt <= _environment.Seconds() && _writtenAt != FutureNumber;
+
+    private long? FutureNumber => _diary.Find(Note.FutureNumber) is { } note ? new FieldReader(note).Long() : null;
 
     private const int SecondsMax = 5 * 60;
 }

@@ -13,7 +13,7 @@ internal sealed class GroupParts
         Bases = new(logs, Loader);
         Reader = new(logs, Seeds, Loader, Bases);
         Doubts = new(logs, Own);
-        Clock = new(Own, Reader, environment);
+        Clock = new(logs.Diary, Own, Reader, environment);
 
         Review = new(logs, observer);
         Outbox = new(logs, Own, Review, observer, environment);

@@ -129,6 +129,7 @@ internal sealed class GroupReplica : IOutbox
             Parts.Forget.Check();
             if (Read()) Write();
         }
+        Parts.Clock.Advance();
         Parts.Dropper.Advance();
         Parts.AttachmentEraser.Advance();
         AdvanceSync();

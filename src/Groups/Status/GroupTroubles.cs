@@ -101,8 +101,9 @@ internal static class GroupTroubles
         if (condition.IsDiskFull) yield return new(GroupTroubleKind.Full, "This device could not store the last change, because its disk was full.");
         if (condition.IsClockOff)
         {
-            yield return new(GroupTroubleKind.Clock, "The clocks of this device and of the sealer differ by more than five minutes. The sealer's decides "
-                + "deadlines. Check this device's clock, and if it is right, tell the sealer's operator. Afterwards, retry the writes in your review.");
+            yield return new(GroupTroubleKind.Clock, "The clocks of this device and of the sealer differed by more than five minutes at the latest write. "
+                + "The sealer's decides deadlines. Check this device's clock, and if it is right, tell the sealer's operator. "
+                + "Afterwards, retry the writes in your review.");
         }
         if (condition.HasUnknownFormat) yield return new(GroupTroubleKind.UnknownFormat, "The group has a newer format: update this app.");
     }

@@ -11,7 +11,7 @@ internal enum Note
     OwnCard, LastContact, UndoneWrite, SeenAttachment, NamedAttachment, AttachmentsListed, AttachmentsDue, ActiveDevice, FullAt,
     PushSubscription, PushState, TakeoverRefused, RemovalInFork, WithdrawnContest, DroppedVerdicts,
     OwnWait, ShownLine, SealerWaits, LeftState, UndoneValue, FirstSealed, ChosenLine, LeftSeal, SealList, Arrival, CheckedErasure,
-    EditMark, UsesRelay, Submission,
+    EditMark, UsesRelay, FutureNumber, Submission,
 }
 
 /// <summary>This node's own notes about a group: all that does not follow from the sealed logs. It is a small, encrypted, durable dictionary.</summary>

@@ -68,6 +68,21 @@ public sealed class SealTimeTests
     }
 
     [Fact]
+    public void A_clock_that_was_a_day_ahead_is_no_trouble_a_day_after_its_correction()
+    {
+        Ann.ClockError = TimeSpan.FromDays(1);
+        TakeAndWait("a", seconds: 1);
+        Assert.True(Ann.Replica.Condition.IsClockOff);
+        Ann.ClockError = TimeSpan.Zero;
+        Ann.Advance();
+
+        _network.Wait(TimeSpan.FromDays(2));
+        Ann.Restart();
+
+        Assert.Empty(Troubles);
+    }
+
+    [Fact]
     public void A_member_learns_that_her_write_may_miss_a_deadline_while_the_sealer_is_away()
     {
         _network.Disconnect(Ann);
