@@ -149,6 +149,7 @@ internal sealed class Wishes(GroupLogs logs, OwnKeys own, GroupEnvironment envir
             Removal => "a removal",
             Request.Give => "a new member or right",
             Request.Open => "an invitation",
+            Request.End end when end.Format > Roster.Present.Format => "a raise of the format",
             _ => null,
         };
         if (subject is null) return;

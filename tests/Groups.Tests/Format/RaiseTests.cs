@@ -24,6 +24,20 @@ public sealed class RaiseTests
     }
 
     [Fact]
+    public void A_queued_raise_that_needs_the_phrase_again_is_reported()
+    {
+        var meg = _network.Join("meg1", Model.Right.Manage);
+        _network.Disconnect(Ann);
+        Raise();
+        Ann.Restart();
+        meg.Do(actions => actions.EndChapter());
+
+        _network.Sync(_network.Relay, Ann);
+
+        Assert.StartsWith("a raise of the format", Assert.Single(Ann.Replica.Parts.Wishes.Refused).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Only_the_phrase_of_an_owner_raises_the_format_and_a_second_raise_changes_nothing()
     {
         var bob = _network.Join("bob1", Model.Right.Manage);
