@@ -1,3 +1,5 @@
+using Hhs.Model.Types.Record;
+
 namespace Hhs.Groups;
 
 /// <summary>The subjects of an <see cref="UndoneEntry"/>. The numbers are stored.</summary>
@@ -63,12 +65,13 @@ internal sealed record UndoneEntry(UndoneKind Kind, string Map, string Key, Lite
 
     private static Literal NameOf(Right right) => right == Right.None ? "" : Rights.NameOf(right);
 
-    // Of a very large item, only the smaller properties fit into a condition.
+    // Of a very large item, only the smaller properties fit into a condition. Under a long key, only those with short names do.
     private Literal.Map ConditionOn(Literal.Map? present)
     {
         if (present is null) return SpacePayloads.Condition(Map, "absent", ItemLayout.Field(Key, ""));
         var names = present.Entries.ToArray().Concat((Value as Literal.Map ?? present).Entries.ToArray()).Select(property => property.Key).Distinct();
-        var fields = names.Select(name => KeyValuePair.Create(ItemLayout.Field(Key, name), present[name] ?? ItemMap.Null));
+        var fields = names.Select(name => KeyValuePair.Create(ItemLayout.Field(Key, name), present[name] ?? ItemMap.Null))
+            .Where(field => RecordPayloads.IsName(field.Key));
         int bytes = 0;
         var fitting = fields.OrderBy(SizeOf).TakeWhile(field => (bytes += SizeOf(field)) <= ConditionBytesMax).Take(FieldsMax - 1);
         return SpacePayloads.Condition(Map, "equals", Literal.Map.FromPairs([new(ItemLayout.Field(Key, ""), true), .. fitting]));

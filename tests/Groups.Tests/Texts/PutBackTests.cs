@@ -33,6 +33,21 @@ public sealed class PutBackTests
     }
 
     [Fact]
+    public void An_undone_item_with_the_longest_key_can_be_put_back()
+    {
+        string key = new('k', 127);
+        _ann.Write(GroupPayloads.Put(key, Literal.Map.Of(("title", "Roof"))));
+        _ann.Sync();
+        var entry = new UndoneEntry(UndoneKind.Item, Map, key, Literal.Map.Of(("title", "Door")));
+        var write = new GroupWrite(_ann.View.NewVersion(), default, Number: 0, entry.ToTransaction(_ann.View.Final[Map]![key]), "ann", null, IsOwn: true);
+        _ann.View.AddToReview(write, EntryJudge.Refusal(entry.Reason));
+
+        Assert.Single(_ann.Review);
+        Assert.True(_ann.Resolve(write.Id, "retry"));
+        Assert.Equal(entry.Value, _ann.View.Shown[Map]![key]);
+    }
+
+    [Fact]
     public void Putting_an_undone_item_back_keeps_concurrent_edits()
     {
         var entry = new UndoneEntry(UndoneKind.Item, Map, Key, Literal.Map.Of((Field, Long + "!")));
