@@ -19,7 +19,7 @@ internal static class LongForumScenario
         {
             await using var timer = new VisitTimer(folder.FullName);
             await timer.StartAsync();
-            await using var site = new TemplateSite("co-op", folder.FullName, timer) { AppFiles = "samples/Coop/wwwroot" };
+            await using var site = new CoopSite("co-op", folder.FullName, timer);
             var history = new ClubHistories(output, histories ?? folder.FullName).Of(new(posts, Math.Min(posts / 10, GuestsMax)));
             await using var club = await Club.StartAsync(history, site.Address.TrimEnd('/'));
             site.FurtherProbe = timer.Script("long-forum.mjs").Replace("{{relay}}", club.Address, StringComparison.Ordinal);
@@ -35,7 +35,7 @@ internal static class LongForumScenario
         }
     }
 
-    private static async Task<Comparison[]> MeasureAsync(VisitTimer timer, TemplateSite site, int posts, int shown, int rounds)
+    private static async Task<Comparison[]> MeasureAsync(VisitTimer timer, CoopSite site, int posts, int shown, int rounds)
     {
         var visits = new Figures();
         for (int round = 1; round < rounds; round++) visits.Add((await timer.VisitAsync(site.Name, site.Address, "visit"))["visit"].Milliseconds);

@@ -5,7 +5,7 @@ using Hhs.Browser.Tests;
 
 namespace Hhs.Bench.ReturnVisit;
 
-/// <summary>Measures a member's later visit to the template. See bench/README.md#a-return-visit.</summary>
+/// <summary>Measures a member's later visit to samples/Coop. See bench/README.md#a-return-visit.</summary>
 internal sealed class ReturnVisitScenario(TextWriter output, string folder, VisitTimer timer, JsonObject posts, int rounds)
 {
     private readonly Side _online = new(), _offline = new(), _other = new();
@@ -86,26 +86,27 @@ internal sealed class ReturnVisitScenario(TextWriter output, string folder, Visi
         return address;
     }
 
-    private async Task<TemplateSite> JoinAsync(TemplateSite site, Side side)
+    private async Task<CoopSite> JoinAsync(CoopSite site, Side side)
     {
         await site.StartAsync(posts.ToJsonString());
         var founded = await timer.VisitAsync($"{site.Name}, founder", $"{site.Address}found.html", "invitation");
         site.TakeTraffic();
-        await timer.VisitAsync(site.Name, $"{site.Address}#join={founded["invitation"].Text}", "write", LateWork);
-        side.DownloadKilobytes.Add(site.TakeTraffic().Bytes / 1000.0);
-        await timer.VisitAsync(site.Name, site.Address, "write");
+        await timer.VisitAsync(site.Name, $"{site.Address}#join={founded["invitation"].Text}", "final", LateWork);
+        double kilobytes = site.TakeTraffic().Bytes / 1000.0;
+        output.WriteLine($"{site.Name}: the first visit has downloaded {kilobytes:0} kB");
+        side.DownloadKilobytes.Add(kilobytes);
+        await timer.VisitAsync(site.Name, site.Address, "final", LateWork);
         return site;
     }
 
-    private async Task ReturnAsync(TemplateSite site, Side side, bool isOnline = true)
+    private async Task ReturnAsync(CoopSite site, Side side, bool isOnline = true)
     {
         site.TakeTraffic();
-        var marks = await timer.VisitAsync(site.Name, site.Address, "write", isOnline ? LateWork : default);
-        var (content, write) = (marks["content"].Milliseconds, marks["write"].Milliseconds);
+        var marks = await timer.VisitAsync(site.Name, site.Address, isOnline ? "final" : "write", isOnline ? LateWork : default);
         int requests = site.TakeTraffic().Requests + (isOnline ? WebSockets : 0);
-        output.WriteLine($"{site.Name}, {(isOnline ? "online" : "offline")}: content {content:0} ms, write {write:0} ms, {requests} requests");
-        side.Content.Add(content);
-        side.Write.Add(write);
+        var times = marks.OrderBy(mark => mark.Value.Milliseconds).Select(mark => $"{mark.Key} {mark.Value.Milliseconds:0} ms");
+        output.WriteLine($"{site.Name}, {(isOnline ? "online" : "offline")}: {string.Join(", ", times)}, {requests} requests");
+        foreach (var (name, mark) in marks) side[name].Add(mark.Milliseconds);
         side.Requests.Add(requests);
     }
 
@@ -123,29 +124,32 @@ internal sealed class ReturnVisitScenario(TextWriter output, string folder, Visi
     private void Print() => Comparison.PrintTo(output,
     [
         .. LinesOf("online", _online, _other),
+        new("the same until it is final, ms", "0.67 x", _online["final"], (OtherName, _other["final"])),
         .. LinesOf("offline", _offline, other: new()),
         new("requests of a visit", "5", _online.Requests, (OtherName, _other.Requests)),
-        new("download of the first visit, kB", "", _online.DownloadKilobytes, (OtherName, _other.DownloadKilobytes)),
+        new("download of the first visit, kB", "0.75 x", _online.DownloadKilobytes, (OtherName, _other.DownloadKilobytes)),
     ]);
 
     private Comparison[] LinesOf(string network, Side side, Side other) =>
     [
-        new($"first content, {network}, ms", "2 x", side.Content, ("plain HTML", _plain), (OtherName, other.Content)),
-        new("the same beside Jazz, ms", "0.5 x", side.Content, ("Jazz", _jazz)),
-        new($"first write, {network}, ms", "", side.Write, (OtherName, other.Write)),
+        new($"first content, {network}, ms", "2 x", side["content"], ("plain HTML", _plain), (OtherName, other["content"])),
+        new("the same beside Jazz, ms", "0.5 x", side["content"], ("Jazz", _jazz)),
+        new($"a post is shown as unsent, {network}, ms", "2 x", side["unsent"], ("first content", side["content"])),
+        new($"first write, {network}, ms", "", side["write"], (OtherName, other["write"])),
     ];
 
     private const string Alone = "--alone", Other = "--other=", OtherName = "other build";
     private const int WebSockets = 1;
 
-    // The page and the browser look for updates some seconds after the start, and those requests count too.
+    // The page and the browser look for updates some seconds after the start, and those requests count too. The browser then also stores compiled code.
     private static readonly TimeSpan LateWork = TimeSpan.FromSeconds(6);
 
     private sealed class Side
     {
-        public Figures Content { get; } = new();
+        private readonly Dictionary<string, Figures> _times = [];
 
-        public Figures Write { get; } = new();
+        /// <summary>The milliseconds until a mark of visit-probe.mjs.</summary>
+        public Figures this[string mark] => _times.TryGetValue(mark, out var known) ? known : _times[mark] = new();
 
         public Figures Requests { get; } = new();
 

@@ -1,4 +1,4 @@
-// Runs in each measured page, in front of its own script: it joins if the address has an invitation, waits for a post, and writes one.
+// Runs in each measured page, in front of its own script: it joins if the address has an invitation, waits for a post, and writes one until it is final.
 
 /**
  * Blocks the page until the times are read.
@@ -44,10 +44,14 @@ async function probe () {
   if (location.hash.startsWith('#join=')) await submitField('[data-key=invited] [name=name]', 'Guest')
   await whenFound(() => document.querySelector('.message'))
   mark('content')
+  whenFound(() => document.querySelector('.unsent:not([aria-busy])')).then(() => mark('unsent'))
   const written = `New ${Math.random()}`
   await submitField('form[data-key=Post] textarea:not([inert] *)', written)
-  await whenFound(() => [...document.querySelectorAll('p.text')].some(post => post.textContent === written))
+  const findPost = () => [...document.querySelectorAll('p.text')].find(text => text.textContent === written)?.parentElement
+  await whenFound(findPost)
   mark('write')
+  await whenFound(() => findPost()?.matches('.message:not(:has(.pending))'))
+  mark('final')
 }
 
 addEventListener('error', ({ message }) => mark('error', message))

@@ -41,12 +41,17 @@ internal sealed class NewcomerScenario(TextWriter output, NewcomerOptions option
             usual.Add(await PageAsync(_shape, options.Since));
             worst.Add(await PageAsync(_shape, options.SinceMax));
             tenPosts.Add(await PageAsync(new(GroupScreen.PageSize, Guests: 0), since: null));
+            if (options.Other is null) continue;
+            double[] seconds = await OtherNewcomers.MeasureAsync(output, options, Path.Combine(options.Histories ?? folder, "other"));
+            usual.OtherBuild.Add(seconds[0]);
+            worst.OtherBuild.Add(seconds[1]);
         }
         if (options.Has("jazz")) jazz.Add(await baselines.JazzAsync(_shape));
 
         foreach (var (work, side) in CasesOf("a page's", usual, worst))
         {
             _lines.Add(new($"{work}, s", "2 x", side.Shown, ("ten posts", tenPosts.Shown), ("Jazz", jazz.Shown)));
+            if (side.OtherBuild.Any) _lines.Add(new("the same beside another build, s", "0.5 x", side.Shown, ("other build", side.OtherBuild)));
             _lines.Add(new("the same until idle, s", "", side.UntilIdle, ("ten posts", tenPosts.UntilIdle)));
             if (jazz.UntilIdle.Any) _lines.Add(new("the same beside Jazz, s", "1 x", side.UntilIdle, ("Jazz", jazz.UntilIdle)));
         }
@@ -107,6 +112,8 @@ internal sealed class NewcomerScenario(TextWriter output, NewcomerOptions option
         public Figures Shown { get; } = new();
 
         public Figures UntilIdle { get; } = new();
+
+        public Figures OtherBuild { get; } = new();
 
         public void Add(GroupDevice device)
         {

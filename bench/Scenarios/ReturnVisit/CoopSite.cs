@@ -3,14 +3,17 @@ using System.Net.Sockets;
 using Hhs.Browser.Tests;
 using Hhs.Browser.Tests.Chromium;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.ResponseCompression;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Bench.ReturnVisit;
 
-/// <summary>The site and the relay of the template <c>hhs-group</c>, with the probe in front of the page's first script.</summary>
+/// <summary>The site and the relay of samples/Coop, with the probe in front of the page's first script.</summary>
 /// <remarks>With <paramref name="other"/>, the site has that build's page and relay.</remarks>
-internal sealed class TemplateSite(string name, string folder, VisitTimer timer, OtherBuild? other = null) : IAsyncDisposable
+internal sealed class CoopSite(string name, string folder, VisitTimer timer, OtherBuild? other = null) : IAsyncDisposable
 {
     private WebApplication? _app;
     private int _requests;
@@ -19,9 +22,6 @@ internal sealed class TemplateSite(string name, string folder, VisitTimer timer,
     public string Name => name;
 
     public string Address { get; } = $"http://127.0.0.1:{FreePort()}/";
-
-    /// <summary>The app's screens and rules, as a folder of the repository.</summary>
-    public string AppFiles { get; init; } = "samples/Templates/Group/wwwroot";
 
     /// <summary>A script that runs after the probe, and can use its functions.</summary>
     public string FurtherProbe { get; set; } = "";
@@ -32,7 +32,7 @@ internal sealed class TemplateSite(string name, string folder, VisitTimer timer,
 
     public Task StartAsync(string posts)
     {
-        CopyToWebRoot(Checkout.At(AppFiles));
+        CopyToWebRoot(other?.AppFiles ?? Checkout.At("samples/Coop/wwwroot"));
         File.Copy(Path.Combine(WebFolder, Loader), Path.Combine(WebRoot, Loader));
         return ServeAsync(posts);
     }
@@ -54,23 +54,33 @@ internal sealed class TemplateSite(string name, string folder, VisitTimer timer,
         await File.WriteAllTextAsync(Path.Combine(WebRoot, "found.js"), timer.Script("visit-founder.mjs"));
         await File.WriteAllTextAsync(Path.Combine(WebRoot, "found.html"), """<!DOCTYPE html><script type="module" src="found.js"></script>""");
         await File.WriteAllTextAsync(Path.Combine(WebRoot, "posts.json"), posts);
-        if (other is not null)
-            await File.WriteAllTextAsync(Path.Combine(WebRoot, "relay.js"), await other.StartRelayAsync($"http://127.0.0.1:{FreePort()}/", Settings()));
+        if (other is not null) await other.StartAsync($"http://127.0.0.1:{FreePort()}/", WebRoot, Settings());
 
         var builder = WebApplication.CreateBuilder(new WebApplicationOptions { EnvironmentName = "Production", WebRootPath = WebRoot });
         builder.Logging.ClearProviders();
         builder.Configuration.AddInMemoryCollection(Settings());
-        builder.Services.AddHhsGroupApp(builder.Configuration);
+        if (other is null) builder.Services.AddHhsGroupApp(builder.Configuration);
+
+        // As in deploy/group/nginx.conf, the files that the app sends uncompressed get gzip.
+        builder.Services.AddResponseCompression(options => options.Providers.Add<GzipCompressionProvider>());
         _app = builder.Build();
         _app.Urls.Add(Address);
-        _app.Use(async (http, next) =>
-        {
-            Interlocked.Increment(ref _requests);
-            await next(http);
-            Interlocked.Add(ref _bytes, http.Response.ContentLength ?? 0);
-        });
-        _app.MapHhsGroupApp();
+        _app.Use(CountAsync).UseResponseCompression();
+        if (other is null) _app.MapHhsGroupApp();
+        else _app.Run(other.ForwardAsync);
         await _app.StartAsync();
+    }
+
+    private async Task CountAsync(HttpContext http, RequestDelegate next)
+    {
+        Interlocked.Increment(ref _requests);
+        var sent = http.Response.Body;
+        using var body = new MemoryStream();
+        http.Response.Body = body;
+        await next(http);
+        http.Response.Body = sent;
+        Interlocked.Add(ref _bytes, body.Length);
+        if (body.Length > 0) await sent.WriteAsync(body.ToArray());
     }
 
     private Dictionary<string, string?> Settings() => new()
