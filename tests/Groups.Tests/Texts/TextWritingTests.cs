@@ -144,6 +144,23 @@ public sealed class TextWritingTests
     }
 
     [Fact]
+    public void A_retry_writes_the_rest_of_typing_whose_beginning_a_copy_of_the_device_has_sent()
+    {
+        _ann.IsOffline = true;
+        _ann.Type(new TextSplice(3, 0, " wrd"));
+        var copied = Assert.Single(_ann.Unsent);
+        _ann.Type(new TextSplice(5, 1, "or"));
+        _ann.Type(new TextSplice(8, 0, "s"), new TextSplice(9, 4, ""));
+        _ann.View.AddToReview(Assert.Single(_ann.Unsent), Outbox.OutcomeUnknown);
+        _ann.Unsent[0] = copied;
+        SyncAll();
+
+        Assert.True(_ann.Resolve(Assert.Single(_ann.Review).Account.Entry, "retry"));
+
+        Assert.Equal("one words\nthree", _ann.Present);
+    }
+
+    [Fact]
     public void Typing_behind_letters_that_were_rolled_back_goes_behind_the_nearest_earlier_letter()
     {
         _ann.Type(new TextSplice(3, 0, "lost"));

@@ -14,7 +14,7 @@ internal sealed record RefusedTyping(int[] Entries, MemberDefinition Map, Litera
     public string Field => TextOperation.FieldOf(Payloads[0]);
 
     /// <summary>One operation, whose inserts are the typed passages with their corrections.</summary>
-    public Literal.Map Joined => Join(Payloads.Select(TextOperation.Read)).ToPayload(Key, Field);
+    public Literal.Map Joined => Join([.. Payloads.Select(TextOperation.Read)]).WithoutRuns().ToPayload(Key, Field);
 
     public static IEnumerable<RefusedTyping> In(Settlement now)
     {
@@ -33,17 +33,34 @@ internal sealed record RefusedTyping(int[] Entries, MemberDefinition Map, Litera
     /// <param name="isUnknown">Returns true for one of the <see cref="Entries"/> whose outcome is unknown.</param>
     public TextOperation RetryOn(SharedText text, Func<int, bool> isUnknown)
     {
-        // A write whose outcome is unknown has counted if the text has its ids. After a replacement, only the letters can tell.
-        var missing = Entries.Zip(Payloads.Select(TextOperation.Read), (entry, edit) => (Entry: entry, Edit: edit))
-            .Where(each => !text.HasAny(each.Edit.NewIds))
-            .ToList();
-        var unknown = Join(missing.Where(each => isUnknown(each.Entry)).Select(each => each.Edit)).Inserts;
-        bool haveCounted = unknown.Length > 0 && unknown.All(IsInReplacement);
-        return TextEdits.Fit(Join(missing.Where(each => !(haveCounted && isUnknown(each.Entry))).Select(each => each.Edit)), text, seen: null);
+        // The ids tell which letters have counted. After a replacement, only the letters can tell.
+        var edits = Array.ConvertAll(Payloads, TextOperation.Read);
+        TextOperation[] unknown = [.. edits.Where((edit, place) => isUnknown(Entries[place]) && !text.HasAny(edit.NewIds))];
+        if (Join(unknown).WithoutRuns().Inserts is [_, ..] passages && passages.All(IsInReplacement)) edits = [.. edits.Except(unknown)];
+        return TextEdits.Fit(MissingPart(Join(edits), text), text, seen: null);
 
         bool IsInReplacement(TextInsert passage) => !text.HasAny(new(passage.Anchor, 1)) && text.Text.Contains(passage.Text, StringComparison.Ordinal);
     }
 
-    private static TextOperation Join(IEnumerable<TextOperation> edits) =>
-        edits.ToArray() is [_, ..] all ? TextJoiner.Join(all).WithoutRuns() : TextEdits.Of([], []);
+    private static TextOperation Join(TextOperation[] edits) => edits.Length > 0 ? TextJoiner.Join(edits) : TextEdits.Of([], []);
+
+    // A write can have counted in part, because a copy of this device may have sent it before it absorbed further typing.
+    private static TextOperation MissingPart(TextOperation joined, SharedText text)
+    {
+        var (known, letters, deleted) = (TextRun.Merge(text.Runs), new List<TextInsert>(), joined.Deletions.ToList());
+        foreach (var (passage, runs) in joined.Inserts.Zip(joined.NewRuns()))
+        {
+            var (anchor, index) = (passage.Anchor, 0);
+            deleted.AddRange(runs.Where(run => !run.IsVisible));
+            foreach (var run in runs)
+            {
+                for (long id = run.First; id < run.End; id++, index += run.IsVisible ? 1 : 0)
+                {
+                    if (TextRun.Common([new(id, 1)], known).Any()) anchor = id;
+                    else if (run.IsVisible) letters.Add(new(anchor, passage.Text.Substring(index, 1)));
+                }
+            }
+        }
+        return TextEdits.Of(letters, TextRun.Common(deleted, TextRun.Merge(text.Runs.Where(run => run.IsVisible))));
+    }
 }
