@@ -118,6 +118,7 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action, Rul
             ReportUnknown(column, new(from.Name!, key, IsSummed: from.Form == Form.Totals)),
         Form.Totals when !book.Maps[from.Name!].SummedFieldNames.Contains(key) =>
             Report(column, $"'net' sums only int and decimal properties, and '{key}' is none"),
+        Form.Item when book.Maps[from.Name!].IsText(key) => ShapeOf(key, book.Maps[from.Name!].Fields[key]) with { TextField = key },
         Form.Item or Form.FoundItem or Form.Totals => ShapeOf(key, book.Maps[from.Name!].Fields[key]),
         _ => Unknown,
     };
@@ -175,6 +176,8 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action, Rul
             Report(operation.Column, $"a declared property is always in its item: compare '{left.Name}' with null");
         else if (operation.Operator == RuleOperator.Equal && (left.Form, right.Form) is (Form.FoundItem, Form.Null) or (Form.Null, Form.FoundItem))
             Report(operation.Column, "a missing item is an error, and never null: test its key with 'in'");
+        else if (isComparison && left.TextField is { } text && text == right.TextField)
+            Report(operation.Column, $"a text with an equal string can have other ids, which misplaces others' typing: test \"'{text}' in changed\"");
         else if (isComparison)
         {
             CheckConstants(operation.Column, left, right);
@@ -228,6 +231,9 @@ internal sealed class RuleChecker(RuleBook book, string? map, string action, Rul
 
         /// <summary>The part that all items of a list have in common.</summary>
         public Shape? Element { get; init; }
+
+        /// <summary>The name of the property, if the value is a <c>text</c> of <c>before</c> or <c>after</c>.</summary>
+        public string? TextField { get; init; }
 
         public bool IsItem => Form is Form.Item or Form.FoundItem;
     }

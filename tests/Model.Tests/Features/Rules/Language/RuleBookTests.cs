@@ -126,6 +126,17 @@ public sealed class RuleBookTests
         Assert.Equal($"M.{action}, rule \"R\", {mistake}", Book(WithRule(expression, action)).FindMistake());
 
     [Theory]
+    [InlineData("after.notes == before.notes", true)]
+    [InlineData("!(before['notes'] != after.notes)", true)]
+    [InlineData("after.notes == before.draft && after.title == before.title && after.notes == old.M['form'].notes", false)]
+    public void A_text_that_is_guarded_only_by_its_string_is_reported(string expression, bool isReported)
+    {
+        var book = Book($$"""{"maps":{"M":{"fields":{"notes":"text","draft":"text","title":"string"},"edit":{"R":"{{expression}}"} } } }""");
+
+        Assert.Equal(isReported ? true : null, book.FindMistake()?.EndsWith("\"'notes' in changed\"", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("changed == []", "column 1: 'changed' is not available in amend")]
     [InlineData("key in new.M", "column 8: 'new' is not available in amend")]
     [InlineData("after.n == 1", "column 7: the text of the rules has no property 'n'")]
