@@ -49,6 +49,10 @@ internal sealed class ChapterLog(IGroupStore store, ContentHash group, ContentHa
     /// <summary>Works like <see cref="Reaches"/>, and also counts the records that belong to another line.</summary>
     public bool Stores(ChapterPlace place) => place.Count <= store.CountOf(name) && (place.Count == 0 || BlockAt(place.Count).Id == place.Tip);
 
+    /// <summary>Returns true if a block would be this copy's next, but follows another seal. The caller verifies that the sealer has signed it.</summary>
+    public bool IsContradictedBy(Block block) =>
+        block.Seal.Body is ChapterSeal { After: var after } && (after.ChapterId, after.Count) == (chapter, Count) && after != Tip;
+
     public IReadOnlyList<(KeyId Author, int Block)> WelcomesFor(KeyId reader) => _welcomes.GetValueOrDefault(reader) ?? [];
 
     /// <summary>Returns the reason why a block is not this copy's next, or null. The caller verifies its signatures.</summary>

@@ -14,7 +14,7 @@ internal sealed class BranchComparer(GroupLogs logs)
     /// <summary>Handles a peer's block that the present chapter has not taken.</summary>
     public void OnMisfit(GroupPeer peer, Block block)
     {
-        if (block.Seal.Body is not ChapterSeal seal || seal.After.Count != Present.Count || seal.After == Present.Tip || !IsOfSealer(block.Seal)) return;
+        if (!Present.IsContradictedBy(block) || !IsOfSealer(block.Seal)) return;
         if (peer.Status!.ChapterSeal is { } shown) peer.Compared = (shown.Id, Present.Name, IsOther: true);
     }
 

@@ -277,12 +277,16 @@ internal sealed class Downloader(
             var why = logs.TryAppend(chapter, block);
             if (why == GroupLogs.BadSignature) peer.Strikes = GroupPeer.StrikesMax;
             if (why is not null && chapter.End is null) branches.OnMisfit(peer, block);
-            if (why is not null) return TryStartAgain(peer, chapter, block);
+            if (why is not null) return MayBeOnWrongBranch(chapter, block) && TryStartAgain(peer, chapter, block);
             if (logs.Chapters.HasBranches(chapter)) _refills[chapter.Id] = (peer.Id, environment.Elapsed());
         }
         if (logs.Chapters.FindComplete(chapter) is not null) return true;
         return IsOnWrongBranch(chapter) ? TryStartAgain(peer, chapter, blocks.Items[^1]) : log.Reaches(end);
     }
+
+    // A second copy counts as a sign of a fork. So a block that a member has only sent out of turn must not start one.
+    private bool MayBeOnWrongBranch(Chapter chapter, Block misfit) =>
+        logs.Chapters.HasBranches(chapter) || logs.Chapters.Of(chapter) is var log && (log.HasOtherRecords || log.IsContradictedBy(misfit));
 
     // Only a seal of the chapter's sealer shows that the copy is on a wrong branch.
     private bool TryStartAgain(GroupPeer peer, Chapter chapter, Block block)
