@@ -62,6 +62,9 @@ internal static class GroupTransactions
 
     public static bool IsTyping(Literal.Map transaction) => transaction.Text(GuardedObject.Nonce) == TypingNonce;
 
+    /// <summary>Returns false if a transaction's author wants no review of its refusal.</summary>
+    public static bool IsReviewed(Literal.Map transaction) => transaction.Text("onConflict") != "void";
+
     public static bool IsAmendment(Literal.Map transaction) => transaction.Text("action") == "rules";
 
     private static RuleBook RulesOf(Literal.Map amendment) =>

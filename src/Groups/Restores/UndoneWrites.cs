@@ -113,17 +113,28 @@ internal sealed class UndoneWrites
         List.Add(hasRules ? [new(UndoneKind.Rules, "", "", before.Rules.Text), .. items] : items);
 
         // An erasure of a history changes no item, so no comparison shows it.
-        var erased = operations.Where(each => each.Action == HistoryRecorder.EraseAction);
-        List.Add(erased.Select(each => UndoneEntry.Notice($"the erasure of the history of {each.Map} '{each.Key}'. {EraseAgain}")));
-        if (hasDropped) List.Add(HistoriesMissingIn(left, now).Select(item => UndoneEntry.Notice($"any erasure of the history of {item}. {EraseAgain}")));
+        var branch = _logs.RosterLog.LineTo(left.At) ?? Roster;
+        List.Add(HistoriesErasedBy(writes, branch).Select(item => UndoneEntry.Notice($"the erasure of the history of {item}. {EraseAgain}")));
+        if (hasDropped)
+            List.Add(HistoriesMissingIn(before, branch, now).Select(item => UndoneEntry.Notice($"any erasure of the history of {item}. {EraseAgain}")));
         if (items.Count > 0) Listed?.Invoke();
     }
 
-    // The erasure of a removed item leaves nothing. Its only trace is an entry from before the lines parted, which the branch lacks.
-    private IEnumerable<string> HistoriesMissingIn(LeftBranch left, GroupItems now)
+    // The writes include refused ones, by which any writer could have an owner asked to erase a history.
+    private static IEnumerable<string> HistoriesErasedBy(List<OpenedWrite> writes, Roster branch)
     {
-        var (branch, before) = (_logs.RosterLog.LineTo(left.At), left.State.Items);
-        long partedAt = Roster.Line.FirstOrDefault(seal => branch?.Has(seal.Id) == false)?.Time ?? long.MaxValue;
+        var owners = branch.Line.SelectMany(seal => seal.Rights).Where(change => change.After == Right.Own).Select(change => change.Person).ToHashSet();
+        return from write in writes
+               where branch.FindReader(write.Device) is { } device && owners.Contains(device.Person)
+               from operation in GroupTransactions.OperationsOf(write.Transaction)
+               where operation.Action == HistoryRecorder.EraseAction
+               select $"{operation.Map} '{operation.Key}'";
+    }
+
+    // The erasure of a removed item leaves nothing. Its only trace is an entry from before the lines parted, which the branch lacks.
+    private IEnumerable<string> HistoriesMissingIn(GroupItems before, Roster branch, GroupItems now)
+    {
+        long partedAt = Roster.Line.FirstOrDefault(seal => !branch.Has(seal.Id))?.Time ?? long.MaxValue;
         return from map in now.Maps.Select(each => each.Name)
                where before.Rules.Maps.GetValueOrDefault(map)?.KeepsHistory == true
                from key in now[map]!.Hidden(HiddenMaps.History).ToSorted().Select(history => history.Key)
@@ -135,9 +146,14 @@ internal sealed class UndoneWrites
     // A write counts on the new line too if its device has not seen it final, and has sent it again.
     private List<OpenedWrite> WritesLeft(LeftBranch left, GroupState current)
     {
-        var writes = _seeds.Open(left.BlocksLeft(_logs, current).SelectMany(block => block.Entries)).Where(write => !_review.WasRefused(write.Id)).ToList();
-        var live = _reader.History().Where(each => each.Verdict.IsLive).Select(each => each.Write.Id);
-        return writes.Count == 0 ? [] : [.. writes.ExceptBy(live, write => write.Id)];
+        var writes = _seeds.Open(left.BlocksLeft(_logs, current).SelectMany(block => block.Entries)).DistinctBy(write => write.Id).ToList();
+        if (writes.Count == 0) return [];
+        var inLine = _reader.History().ToLookup(each => each.Verdict.IsLive, each => each.Write.Id);
+        var (live, refused) = (inLine[true].ToHashSet(), inLine[false].ToHashSet());
+        return writes.FindAll(write => !live.Contains(write.Id) && (!_review.WasRefused(write.Id) || IsSilentlyRefused(write)));
+
+        // The line can refuse a write that was final on the branch. If its author wants no review of refusals, only its items tell her.
+        bool IsSilentlyRefused(OpenedWrite write) => refused.Contains(write.Id) && !GroupTransactions.IsReviewed(write.Transaction);
     }
 
     // A stored group may have notes of a takeover without the state that it has left. Its own undone writes then go to the review as they are.

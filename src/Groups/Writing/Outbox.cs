@@ -83,7 +83,7 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
         Remove(write);
         if (verdict.Reason is { } reason)
         {
-            bool isShown = write.Transaction.Text("onConflict") != "void" && !GroupTransactions.IsCounterStart(write.Transaction);
+            bool isShown = GroupTransactions.IsReviewed(write.Transaction) && !GroupTransactions.IsCounterStart(write.Transaction);
             review.Add(write, reason, chapter, isShown);
         }
         else if (review.WasRefused(write.Id))

@@ -140,6 +140,59 @@ public sealed class HostileMemberTests
         Assert.Empty(bob.FinalSeats);
     }
 
+    [Fact]
+    public void A_final_write_without_a_review_is_listed_if_it_is_sealed_again_behind_a_rival()
+    {
+        var (bob, eve) = (_network.Join("bob1"), _network.Join("eve1"));
+        Array.ForEach([Ann, eve], device => _network.Disconnect(device));
+        var backup = Relay.Store.Copy();
+        var put = GroupPayloads.Put("a", Literal.Map.Of(("by", $"{bob.Person!.Id}"), ("note", "")));
+        bob.Replica.Add(SpacePayloads.Transact([], [("Seats", put)], isReviewed: false));
+        bob.Advance();
+        _network.Settle();
+        var final = Relay.Replica.Parts.Logs.Chapters.Of(Relay.Roster.Present).AllEntries().Last();
+
+        Relay.Restart(backup);
+        eve.Take("a");
+        _network.Sync(Relay, eve);
+        Show(eve, Relay, StatusOf(eve)).Send(MessageCodec.WriteUnsealed([final.Bytes]));
+        _network.Sync(Relay, bob);
+        _network.FollowSealer();
+
+        Assert.Equal($"{eve.Person!.Id}", bob.FinalSeats["a"]);
+        Assert.Equal($"{bob.Person.Id}", bob.UndoneSeats.GetValueOrDefault("a"));
+    }
+
+    [Theory]
+    [InlineData("a later one")]
+    [InlineData("one twice")]
+    [InlineData("one of the roster")]
+    public void A_member_cannot_feign_a_fork_by_a_true_block_out_of_turn(string misfit)
+    {
+        var (bob, eve) = (_network.Join("bob1"), _network.Join("eve1"));
+        _network.Disconnect(bob);
+        foreach (string seat in new[] { "a", "b", "c" })
+        {
+            eve.Take(seat);
+            _network.Settle();
+        }
+        var log = eve.Replica.Parts.Logs.Chapters.Of(eve.Roster.Present);
+        var (next, later) = (log.BytesAt(log.Count - 2), log.BytesAt(log.Count - 1));
+        TestNetwork.RequireDone(Ann.Do(actions => actions.EndChapter()));
+        var connection = Show(eve, bob, StatusOf(eve));
+        connection.Send(MessageCodec.WriteBlocks(isAnswer: true, [eve.Replica.RosterLog.BytesAt(eve.Roster.Head.Number)]));
+        var chapter = bob.Roster.Chapters[^2];
+
+        connection.Send(MessageCodec.WriteBlocks(isAnswer: false, misfit switch
+        {
+            "a later one" => [later],
+            "one twice" => [next, next],
+            _ => [next, eve.Replica.RosterLog.BytesAt(1), later],
+        }));
+
+        Assert.False(bob.Replica.Parts.Logs.DroppedSeals.Contradict(chapter, bob.Replica.Parts.Reader.Final!.Place));
+    }
+
     [Theory]
     [InlineData("a", """{"\ud800":"\udc00"}""")]
     [InlineData("""\ud800""", "{}")]

@@ -255,6 +255,16 @@ public sealed class UndoneTests
         void EraseHistory(string seat) => ola.Write([], GroupPayloads.EraseHistory(seat));
     }
 
+    [Fact]
+    public void A_writers_refused_erasure_of_a_history_asks_no_owner_to_erase_it_again()
+    {
+        WhileAnnIsAway(() => _bob.Write([], GroupPayloads.EraseHistory("evidence")), () => _bob.Take("b"));
+        _network.Sync(_next, _cy);
+
+        Assert.Equal(["b"], _cy.UndoneSeats.Keys);
+        Assert.Single(_cy.Undone);
+    }
+
     private void Sealed(params Action[] steps)
     {
         foreach (var step in steps)
