@@ -50,7 +50,7 @@ export async function list(group, map, query, draw, emptyText, id = JSON.stringi
     query.search && searchField(id),
     page.length === 0 && h('p.empty', { role: 'status' }, 'Nothing was found.'),
     ...[...above, ...page].map(drawEntry),
-    hasMore && button('Show more', () => extend(id, length + pageSize)),
+    hasMore && moreButton(() => lengths.set(id, length + pageSize)),
     ...below.map(drawEntry),
   ];
   return (await Promise.all(elements)).filter(element => element instanceof HTMLElement);
@@ -106,17 +106,20 @@ async function drawItem(group, map, key, item, draw) {
 
 /**
  * The keyboard goes on at the first further item, and not below the last.
- * @param {string} id
- * @param {number} length
+ * @param {() => void} extend
  */
-function extend(id, length) {
-  lengths.set(id, length);
-  const last = document.querySelector(':focus-visible')?.previousElementSibling;
-  afterDrawing(() => {
+export const moreButton = extend => button('Show more', () => {
+  extend();
+  const more = document.querySelector(':focus-visible'), last = more?.previousElementSibling;
+
+  function focusNext() {
     const next = last?.nextElementSibling;
     if (next instanceof HTMLElement && takesFocus(next)) next.scrollIntoView({ block: 'nearest' });
-  });
-}
+  }
+
+  // The next drawing may have begun before the click.
+  if (last) afterDrawing(() => last.nextElementSibling === more ? afterDrawing(focusNext) : focusNext());
+});
 
 /** @param {string} id */
 export function searchField(id) {

@@ -5,7 +5,7 @@ import { guarded, h } from './dom.js';
 import { namelessPeople } from './erased-people.js';
 import { deletionQuestion, erasureQuestion } from './erasure.js';
 import { invitationsCard, knowsOpenLink } from './invitations.js';
-import { searchedText, searchField } from './list.js';
+import { moreButton, searchedText, searchField } from './list.js';
 import { demotionQuestion, promotionQuestion, secondOwnerAdvice } from './owners.js';
 import { compareNames } from './queries.js';
 import { ask, openQuestion } from './question.js';
@@ -37,11 +37,11 @@ export function members(group, app) {
     found.length + former.length === 0 && h('p.empty', { role: 'status' }, 'Nobody was found.'),
     shown.map(member => memberCard(group, app, member)),
     former.slice(0, shownCount - shown.length).map(person => formerCard(group, person)),
-    found.length + former.length > shownCount && moreButton(),
+    found.length + former.length > shownCount && moreButton(showMore),
     canErase(group) && !words && namelessFold(group, app));
 }
 
-const moreButton = () => button('Show more', () => { shownCount += PageSize; });
+const showMore = () => { shownCount += PageSize; };
 
 /**
  * @param {Group} group
@@ -50,7 +50,7 @@ const moreButton = () => button('Show more', () => { shownCount += PageSize; });
 async function namelessFold(group, app) {
   const nameless = await namelessPeople(group, app);
   const cards = nameless.slice(0, shownCount).map(({ person, kept }) => formerCard(group, person, kept));
-  return cards.length > 0 && folded('Former members without a name', h('section', {}, cards, nameless.length > shownCount && moreButton()));
+  return cards.length > 0 && folded('Former members without a name', h('section', {}, cards, nameless.length > shownCount && moreButton(showMore)));
 }
 
 /** @param {Group} group */
