@@ -292,7 +292,9 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
         if (_syncDelay is not { } delay || _closing.IsCancellationRequested) return;
         _syncDelay = null;
         delay.SetResult();
-        StartBackgroundWork();
+
+        // That work opens the home and other objects, which would delay the first exchange and its drawing.
+        Loop.Schedule(BackgroundPause, StartBackgroundWork);
     });
 
     /// <summary>Goes offline, which closes all connections, or goes online, which dials the peers again.</summary>
@@ -677,7 +679,10 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
         Loop.Schedule(timeout, StartSync);
     }
 
-    private void StartBackgroundWork() => Device.Start(isOnline: true, _closing.Token, end => new UpgradeUpkeep(Device).RunAsync(_wakeUp, end));
+    private void StartBackgroundWork()
+    {
+        if (!_closing.IsCancellationRequested) Device.Start(isOnline: true, _closing.Token, end => new UpgradeUpkeep(Device).RunAsync(_wakeUp, end));
+    }
 
     private static string DescribeNoPeer(IReadOnlyList<BlindRelayState> blindRelays)
     {
@@ -689,6 +694,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IPermissionsHost, IAs
     }
 
     private static readonly TimeSpan RelayTimeout = TimeSpan.FromSeconds(3), NeededRelayTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan BackgroundPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan ObjectSearchTimeout = TimeSpan.FromSeconds(10);
 }
