@@ -71,7 +71,7 @@ internal sealed class Downloader(
         if (asked is GetRoster) TakeRoster(peer, blocks.Items, RoomForLineOf(peer, peers), SourceOf(peer, peers));
 
         // The blocks may depend on roster seals that the peer has got since the request. This node then fetches those, and asks again.
-        else if (!TakeChapter(peer, blocks) && asked is GetChapter request && !HasOtherLine(peer)) Fail(peer, request.Chapter);
+        else if (!TakeChapter(peer, blocks) && asked is GetChapter request && !HasOtherLine(peer) && !IsOutdated(request)) Fail(peer, request.Chapter);
         if (logs.Version != version) room.OnStored(bytes);
         else if (asked is GetChapter(_, var after) && AwaitsEnding(peer) && after == logs.Chapters.CountOf(Roster.Present))
             peer.Ending = (peer.Ending.Last, IsAnswered: true);
@@ -277,16 +277,17 @@ internal sealed class Downloader(
             var why = logs.TryAppend(chapter, block);
             if (why == GroupLogs.BadSignature) peer.Strikes = GroupPeer.StrikesMax;
             if (why is not null && chapter.End is null) branches.OnMisfit(peer, block);
-            if (why is not null) return MayBeOnWrongBranch(chapter, block) && TryStartAgain(peer, chapter, block);
+
+            // A further copy counts as a sign of a fork. So a block that a member has only sent out of turn must not start one.
+            if (why is not null) return (log.HasOtherRecords || log.IsContradictedBy(block)) && TryStartAgain(peer, chapter, block);
             if (logs.Chapters.HasBranches(chapter)) _refills[chapter.Id] = (peer.Id, environment.Elapsed());
         }
         if (logs.Chapters.FindComplete(chapter) is not null) return true;
         return IsOnWrongBranch(chapter) ? TryStartAgain(peer, chapter, blocks.Items[^1]) : log.Reaches(end);
     }
 
-    // A second copy counts as a sign of a fork. So a block that a member has only sent out of turn must not start one.
-    private bool MayBeOnWrongBranch(Chapter chapter, Block misfit) =>
-        logs.Chapters.HasBranches(chapter) || logs.Chapters.Of(chapter) is var log && (log.HasOtherRecords || log.IsContradictedBy(misfit));
+    // Another peer's blocks have started a new copy since, which the answer cannot continue.
+    private bool IsOutdated(GetChapter request) => Roster.FindChapter(request.Chapter) is { } chapter && request.After > logs.Chapters.CountOf(chapter);
 
     // Only a seal of the chapter's sealer shows that the copy is on a wrong branch.
     private bool TryStartAgain(GroupPeer peer, Chapter chapter, Block block)
