@@ -13,6 +13,7 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
 {
     private const string Question = "Who mends <b>bicycles</b>?";
     private const string Advert = "Cheap watches";
+    private const string Nameless = "Former members without a name";
     private const string RecordProgress = """
         window.shownProgress = '';
         new MutationObserver(() => shownProgress ||= document.querySelector('.welcome p[role=status]')?.textContent ?? '')
@@ -46,6 +47,7 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await WorkOfflineAsync(app, ann, bob, cy);
         await ReviewAsync(bob, cy);
         await RemoveAsync(ann, bob, cy);
+        await EraseAsync(ann, bob);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -237,7 +239,21 @@ public sealed class CoopTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await bob.SeesAsync("Friday your vote 1");
         await ann.ClickAsync("Clear the name", within: "Cy former member");
         await ann.NoLongerSeesAsync("Cy former member");
-        await ann.SeesAsync(MembershipTests.Nameless);   // The group has not forgotten the name yet.
+    }
+
+    // Cy's account stays, because the rules keep it.
+    private static async Task EraseAsync(Neighbour ann, Neighbour bob)
+    {
+        await ann.ClickAsync("Make owner", within: "Bob member");
+        await ann.ClickAsync("Yes, make an owner");
+        await bob.OpenAsync("Members");
+        await bob.SeesAsync(Nameless);
+        await ann.ClickAsync(Nameless);
+        await ann.ClickAsync("Erase", within: "A former member");
+        await ann.ClickAsync("Erase for good");
+        await ann.SeesAsync("forgets when it next opens the app with a connection");
+        await ann.NoLongerSeesAsync(Nameless);
+        await bob.UntilAsync("text => dispatchEvent(new Event('focus')) && !textOf(document.body).includes(text)", Nameless);
     }
 
     private static Task OpenAsync(string tab, params Neighbour[] members) => Task.WhenAll(members.Select(member => member.OpenAsync(tab)));

@@ -238,11 +238,9 @@ public sealed class MembershipTests(ChromiumFixture chromium) : IClassFixture<Ch
 
         await ann.SeesAsync("Accounts (1): An account stays", within: "The person is erased only in part");
         await ann.SeesAsync("keep all that they have read");
-        await ann.SeesAsync("when it next opens the app with a connection");
         await ann.SpeaksPlainlyAsync();
         await cyra.SeesAsync("You were removed from this group");
         await ann.NoLongerSeesAsync("Cyra");
-        await ann.NoLongerSeesAsync(Nameless);
         string items = await ann.RunAsync<string>("return JSON.stringify(await space.readFinal());");
         Assert.DoesNotMatch("Cyra|knee", items);
         Assert.Contains("The minutes of May", items, StringComparison.Ordinal);
@@ -254,7 +252,6 @@ public sealed class MembershipTests(ChromiumFixture chromium) : IClassFixture<Ch
         return await manager.Page.EvaluateExpressionAsync<string>("fieldOf('Invitation link').value");
     }
 
-    internal const string Nameless = "Former members without a name";
     private const string LinkClosed = "The invitation link has closed";
     private const string NewServer = "The group has a new server";
 }

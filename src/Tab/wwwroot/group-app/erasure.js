@@ -21,6 +21,7 @@ const Limits = [
   [/^The devices of removed people/, 'The devices of former members, and removed devices, keep all that they have read.'],
   [/^A relay that does not seal/, 'Another server that carries the group forgets when it next hears from it.'],
   [/^A write that is unsent/, 'A member’s unsent or refused change stays on their device, with any text that it quotes.'],
+  [/^The kept history of (.*) stays/, 'The history of the remaining entries in $1 stays.'],
   [/^This group began as a copy/, 'The server keeps an encrypted copy from before the upgrade, by default for 90 days.'],
   [/^Backups, exports/, 'Backups, exports and screenshots stay as they are.'],
   [/^If the browser keeps|^This device's store/, 'This browser may keep traces in its own files for a while.'],
