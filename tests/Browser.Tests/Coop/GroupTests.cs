@@ -64,7 +64,7 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await ann.FoundAsync("Ann");
         await JoinAfterADeadLinkAsync(ann, bob);
         await PostPhotosAsync(ann, bob);
-        await ExportAsync(ann);
+        await ExportAsync(ann, bob);
         await WriteBadItemsAsync(ann, bob);
         await ClearANameAsync(ann, bob);
     }
@@ -179,22 +179,39 @@ public sealed class GroupTests(ChromiumFixture chromium) : IClassFixture<Chromiu
             """));
     }
 
-    private static async Task ExportAsync(Neighbour ann)
+    // Bob has only the preview.
+    private static async Task ExportAsync(Neighbour ann, Neighbour bob)
     {
-        await ann.OpenAsync("Settings");
-        await ann.Page.EvaluateExpressionAsync("""
+        var whole = await ExportOfAsync(ann);
+        var photo = Assert.Single(whole.GetProperty("maps").GetProperty("Posts").EnumerateObject()).Value.GetProperty("photo");
+        Assert.StartsWith("data:image/png;base64,", FileIn(whole, photo));
+
+        await bob.RunAsync<object>("await hhs.goOnline(false);");
+        await bob.SeesAsync("Offline");
+        await bob.UntilAsync("() => controls().find(control => textOf(control).startsWith('Save the photo')).click() ?? true");
+        await bob.SeesAsync("That needs a connection");
+        var partial = await ExportOfAsync(bob);
+        await bob.SeesAsync("The export lacks 1 of 1 files in full size");
+        Assert.StartsWith("data:image/jpeg;base64,", FileIn(partial, photo.GetProperty("preview")));
+        Assert.StartsWith("Our garden", Assert.Single(partial.GetProperty("missing").EnumerateArray()).GetProperty("name").GetString());
+        await bob.RunAsync<object>("await hhs.goOnline();");
+
+        static string? FileIn(JsonElement export, JsonElement file) =>
+            export.GetProperty("files").GetProperty(file.GetProperty("attachment").GetString()!).GetString();
+    }
+
+    private static async Task<JsonElement> ExportOfAsync(Neighbour member)
+    {
+        await member.OpenAsync("Settings");
+        await member.Page.EvaluateExpressionAsync("""
             HTMLAnchorElement.prototype.click = async function () {
               delete HTMLAnchorElement.prototype.click;
               window.saved = await (await fetch(this.href)).text();
             };
             """);
-        await ann.ClickAsync("Export with files");
-        await ann.UntilAsync("() => Boolean(window.saved)");
-
-        using var export = JsonDocument.Parse(await ann.Page.EvaluateExpressionAsync<string>("saved"));
-        var post = Assert.Single(export.RootElement.GetProperty("maps").GetProperty("Posts").EnumerateObject()).Value;
-        string photo = post.GetProperty("photo").GetProperty("attachment").GetString()!;
-        Assert.StartsWith("data:image/png;base64,", export.RootElement.GetProperty("files").GetProperty(photo).GetString());
+        await member.ClickAsync("Export with files");
+        await member.UntilAsync("() => Boolean(window.saved)");
+        return JsonElement.Parse(await member.Page.EvaluateExpressionAsync<string>("saved"));
     }
 
     // A vote's key contains its poll's key, so no vote for the first poll can even be checked.

@@ -106,6 +106,9 @@ public sealed class ListTests(ChromiumFixture chromium) : IClassFixture<Chromium
         await ann.ClickAsync("History", within: "Roof");
         await ann.SeesAsync("Bob moved");
         await ann.SeesAsync("Ann added");
+        await ann.Page.EvaluateExpressionAsync("window.confirm = question => !(window.asked = question)");
+        await ann.ClickAsync("Remove", within: "Budget");
+        await ann.UntilAsync("() => window.asked?.includes('All that members have typed there goes too.')");
         await ann.SpeaksPlainlyAsync();
     }
 

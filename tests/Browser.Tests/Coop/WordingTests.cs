@@ -151,7 +151,8 @@ public sealed class WordingTests(ChromiumFixture chromium) : IClassFixture<Chrom
     private static async Task SortNamesBeyondThePageAsync(Neighbour ann) =>
         Assert.Equal("awl|Äxte|Drill|Show more", await ann.Page.EvaluateFunctionAsync<string>("""
             async () => {
-              await group.transact(['Saw', 'Drill', 'Äxte', 'Vice', 'Hammer', 'awl'].map(name => ['Tools', 'put', group.newKey(), { by: group.me, name }]));
+              const names = ['Saw', 'Drill', 'Äxte', 'Vice', 'Hammer', 'awl'];
+              await group.space.transact({ do: names.map(name => ['Tools', 'put', group.newKey(), { by: group.me, name }]) });
               const draw = async ({ name }) => Object.assign(document.createElement('p'), { textContent: name });
               return (await group.list('Tools', { orderBy: 'name', take: 3 }, draw)).map(element => element.textContent).join('|');
             }

@@ -9,7 +9,7 @@ public sealed partial class CallTableTests
     [Fact]
     public void The_JavaScript_client_makes_exactly_the_calls_that_the_CSharp_call_table_defines()
     {
-        string[] modules = ["attachments", "family", "group", "hhs", "local-user", "login", "map", "objects", "presence", "push", "undo"];
+        string[] modules = ["attachments", "binding", "family", "group", "hhs", "local-user", "login", "map", "objects", "presence", "push", "undo"];
         string script = string.Concat(modules.Select(name => File.ReadAllText(Checkout.At($"src/Tab/wwwroot/{name}.js"))));
         string[] called = [.. CallName().Matches(script).Select(match => match.Groups[1].Value).Where(name => !name.EndsWith(".js", StringComparison.Ordinal)).Distinct().Order(StringComparer.Ordinal)];
         string[] answeredByWorkerScript = ["login.token"];

@@ -6,6 +6,7 @@ import { redraw } from './drawing.js';
 import { readErasedAgain } from './erased-people.js';
 import { knowsOpenLink } from './invitations.js';
 import { readNote, writeNote } from './notes.js';
+import { lossOfTyping } from './operations.js';
 import { deleteItems, itemsOf } from './own-items.js';
 import { closeQuestion, questionCard } from './question.js';
 import { find } from './sentences.js';
@@ -48,7 +49,7 @@ export async function erasureQuestion(group, person, app) {
     h('p', {}, `This ${isMember ? 'removes them from the group, and ' : ''}deletes their name and the entries that you choose. It cannot be undone.`),
     h('p.hint', {}, 'The server and the members’ devices then forget all that was ever deleted. What others have written about the person stays.'),
     isMember && await knowsOpenLink(group, person) && h('p.hint', {}, 'It also closes the invitation link. Guests who have not joined yet need a new one.'),
-    readNote(group, 'erasure') ? h('p', {}, 'Another erasure must finish first.') : irreversible(form('Erase for good', begin, mapChoice(items))));
+    readNote(group, 'erasure') ? h('p', {}, 'Another erasure must finish first.') : irreversible(form('Erase for good', begin, mapChoice(group, items))));
 }
 
 /** @type {import('./question.js').Question} */
@@ -68,7 +69,7 @@ export async function deletionQuestion(group, person, app) {
 
   return questionCard(title, 'Keep them',
     h('p', {}, 'Their entries, such as sign-ups, stay unless you delete them.'),
-    irreversible(form('Delete these entries', deleteChosen, mapChoice(items))));
+    irreversible(form('Delete these entries', deleteChosen, mapChoice(group, items))));
 }
 
 /**
@@ -142,12 +143,13 @@ const entriesOf = async (group, person) => (await itemsOf(group, person)).filter
 
 /**
  * A club may want to keep some of her items, such as the minutes that she took.
+ * @param {Group} group
  * @param {Item[]} items
  */
-function mapChoice(items) {
+function mapChoice(group, items) {
   const boxes = [...new Set(items.map(({ map }) => map))].map(map => h('label', { 'data-key': map },
     h('input', { type: 'checkbox', name: 'maps', value: map, checked: true }),
-    ` ${map} (${items.filter(item => item.map === map).length})`));
+    ` ${map} (${items.filter(item => item.map === map).length})`, h('small', {}, lossOfTyping(group, map))));
   return boxes.length > 0 && h('fieldset', {}, h('legend', {}, 'Entries to delete'), boxes);
 }
 

@@ -66,7 +66,7 @@ function removalNotice(group) {
   const isStillMember = group.members.some(member => member.person === group.me);
   return notice(isStillMember ? 'This device was removed' : 'You were removed from this group',
     h('p', {}, 'You still see the group as it was then. The others may not see your last changes.'),
-    isStillMember ? h('a', { href: '#welcome' }, 'Add it again with your phrase') : h('p', {}, 'To come back, ask a manager for a new link.'));
+    isStillMember ? h('a.quiet', { href: '#welcome' }, 'Add it again with your phrase') : h('p', {}, 'To come back, ask a manager for a new link.'));
 }
 
 /** @param {Group} group */
@@ -105,7 +105,7 @@ function doubts(group, trouble) {
   const trust = () => confirm(`Share your changes with ${names}?`) && group.space.endDoubts(trouble);
   return notice('A removal was undone',
     h('p', {}, `The group lets ${names} in again. Your changes wait until a manager has repeated the removal, or you agree to share them.`),
-    h('div.actions', {}, group.canManage && h('a', { href: '#members' }, 'Go to Members'), button('Share my changes', trust)));
+    h('div.actions', {}, group.canManage && h('a.quiet', { href: '#members' }, 'Go to Members'), button('Share my changes', trust)));
 }
 
 /**

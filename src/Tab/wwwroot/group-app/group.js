@@ -3,7 +3,7 @@ import { h } from './dom.js';
 import { transact, watchedMap } from './edits.js';
 import { latest, list } from './list.js';
 import { displayNames, Nameless } from './names.js';
-import { changesAnything, isEqual } from './operations.js';
+import { changesAnything, isEqual, lossOfTyping } from './operations.js';
 import { compareNames } from './queries.js';
 import { isOldFormat, whenFollowed } from './upgrade.js';
 
@@ -165,9 +165,11 @@ export class Group {
    */
   async action(label, operations, tag, require = []) {
     const isUseful = await this.allows(operations) && await changesAnything(this, operations);
-    const isDangerous = tag?.split('.').includes('danger') ?? operations.some(([, action]) => action === 'delete');
+    const deletions = operations.filter(([, action]) => action === 'delete');
+    const isDangerous = tag?.split('.').includes('danger') ?? deletions.length > 0;
+    const loss = deletions.map(([map]) => lossOfTyping(this, map)).find(Boolean) ?? '';
     const work = () => this.space.transact({ require, do: operations });
-    return isUseful && (isDangerous ? dangerButton(label, work) : button(label, work, tag));
+    return isUseful && (isDangerous ? dangerButton(label, work, `${label}? This cannot be undone.${loss}`) : button(label, work, tag));
   }
 
   /**

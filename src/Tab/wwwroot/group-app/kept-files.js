@@ -21,7 +21,7 @@ export async function keepFiles({ hhs, canManage }) {
 
 /** @param {Group} group */
 export async function filesHint(group) {
-  const rule = 'The managers’ devices keep every photo. Until one of them has opened the app, a new photo is only on the server and with its author.';
+  const rule = 'The managers’ devices keep every photo. Until they have opened the app, a new photo is only on the server and with its author.';
   const isAlone = group.canManage && !group.members.some(({ person, right }) => person !== group.me && ['manage', 'own'].includes(right));
   const advice = isAlone && ' You are the only manager, so your own photos are only on your devices and the server.';
   return [h('p.hint', {}, rule, advice), group.canManage && h('p', {}, await stateOfCopies(group))];

@@ -24,6 +24,16 @@ async function changesItem(group, [map, action, key, value]) {
 }
 
 /**
+ * The warning for the deletion of a map's items, if they have a shared text.
+ * @param {Group} group
+ * @param {string} map
+ */
+export function lossOfTyping({ rules }, map) {
+  const types = Object.values(JSON.parse(rules).maps[map]?.fields ?? {});
+  return types.some(type => type.startsWith('text')) ? ' All that members have typed there goes too.' : '';
+}
+
+/**
  * A property that is `null` equals a missing one, as in the store.
  * @param {any} one
  * @param {any} other

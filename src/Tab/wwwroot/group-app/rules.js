@@ -35,7 +35,7 @@ function adoptionNotice(group, newRules) {
   if (isPermanent(group.rules)) {
     return notice(title,
       h('p', {}, 'This group cannot adopt them, because its own rules have no "amend".'),
-      h('div.actions', {}, h('a', { href: '#welcome' }, 'Found another group'), postpone));
+      h('div.actions', {}, h('a.quiet', { href: '#welcome' }, 'Found another group'), postpone));
   }
   const adopt = () => confirmIfPermanent(newRules) && group.space.setRules(newRules);
   return notice(title,

@@ -8,6 +8,7 @@ import { Incomplete, join, LinkRefusal } from './joining.js';
 import { nameField, setName } from './names.js';
 import { admitThisDevice, askOperator, mayFound, useOperatorLink } from './operator.js';
 import { phraseField } from './phrase.js';
+import { compareNames } from './queries.js';
 import { confirmIfPermanent, fetchRules } from './rules-file.js';
 import { relay } from './site.js';
 import { lastGroupId, StoredGroups } from './stored-groups.js';
@@ -173,8 +174,8 @@ class Welcome {
     const lastId = lastGroupId(groups.name);
     const rows = (await groups.all()).map(async group => {
       const { access } = await group.status();
-      const people = /** @type {Map<string, any>} */ (await group.map('People').find({ orderBy: 'name', take: NamesShown }));
-      const names = [...people.values()].map(({ name }) => name).filter(name => typeof name === 'string').sort((one, other) => one.localeCompare(other));
+      const people = /** @type {Map<string, any>} */ (await group.map('People').all());
+      const names = [...people.values()].map(({ name }) => name).filter(name => typeof name === 'string').sort(compareNames).slice(0, NamesShown);
       const details = [group.id === lastId && 'opened last', access === 'ended' && 'you are no longer in it'];
       return h('div.row', { 'data-key': group.id },
         h('div.grow', {}, names.join(', ') || 'A group', h('small', {}, details.filter(Boolean).join(' · '))),
