@@ -89,7 +89,7 @@ internal sealed class RelayQuota(GroupLogs logs, RestoreWait wait, GroupEnvironm
         return fitting.DistinctBy(entry => Roster.PowerOf(entry.Author)).Any(first => ((Request.Base)first.Body).File == request.File);
     }
 
-    // A true base is not larger than the previous one and the transactions since.
+    // The previous base and the transactions since. Kept history can make a true base larger, but that would free no room.
     private long PiecesMax()
     {
         int pieces = NewestBase?.Detail is SealDetail.Based { File: var file } ? logs.Files.CountOf(file) : 1;
