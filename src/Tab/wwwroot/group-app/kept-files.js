@@ -10,7 +10,8 @@ const FileBytesMax = 64 << 20;
 const PollMs = 2000;
 
 let isKeeping = false;
-let poll = 0;
+/** @type {ReturnType<typeof setTimeout> | undefined} */
+let poll;
 
 /** @param {Group} group */
 export async function keepFiles({ hhs, canManage }) {
