@@ -33,7 +33,7 @@ export function members(group, app) {
   return h('section', {},
     group.canManage && [openQuestion(group, app), invitationsCard(group)],
     secondOwnerAdvice(group),
-    group.people.size > 1 && searchField('members'),
+    (group.people.size > 1 || words !== '') && searchField('members'),
     found.length + former.length === 0 && h('p.empty', { role: 'status' }, 'Nobody was found.'),
     shown.map(member => memberCard(group, app, member)),
     former.slice(0, shownCount - shown.length).map(person => formerCard(group, person)),
@@ -89,7 +89,7 @@ function formerCard(group, person, kept) {
     group.personRow(person, [kept ? `erased, except for entries: ${kept}` : 'former member', admissionOf(group, person)].filter(Boolean).join(' · ')),
     h('div.actions', {},
       clearName(group, person),
-      group.canManage && button('Delete their entries', () => ask(deletionQuestion, person), Danger),
+      group.canManage && !kept && button('Delete their entries', () => ask(deletionQuestion, person), Danger),
       canErase(group) && button(kept ? 'Erase the rest' : 'Erase', () => ask(erasureQuestion, person), Danger)));
 }
 
