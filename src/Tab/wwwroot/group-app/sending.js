@@ -21,10 +21,23 @@ const Gone = 'The place where you wrote it is gone. Copy the text if you still n
 const Changed = 'The form has changed. Check your entries, and send them again.';
 const NoFile = 'This browser has not kept the file that you chose.';
 
-/** A drawing would slow the work, so it waits this long. It cannot wait longer, because the work may need the connection, which starts after it. */
-const WorkMs = 2000;
+/** A drawing would slow the work, so it waits this long. The first one also waits for the relay's answer, unless the network is slow. */
+const WorkMs = 2000, AnswerMs = 1000;
 
 let isSending = false;
+
+/**
+ * Call it before the first live drawing. Each step of a write would cause another drawing, and each drawing would delay the next step.
+ * @param {Group} group
+ * @param {App} app
+ * @param {() => void} startSync
+ */
+export async function deliverSubmissions(group, app, startSync) {
+  if (unsentOf(group.space.id).length === 0) return;
+  startSync();
+  await sendSubmissions(group, app);
+  await whenAnswered(group).catch(console.warn);   // the drawing reports a closed store
+}
 
 /**
  * Call it before each drawing.
@@ -50,6 +63,22 @@ export function refusedSubmissionNotices(group) {
       h('div.actions', {},
         submission.refusal !== Gone && button('Edit again', () => editAgain(submission), 'button'),
         dangerButton('Discard', () => deleteSubmission(submission)))));
+}
+
+/**
+ * Waits until all writes are final, the connection has failed, or the time is up.
+ * @param {Group} group
+ */
+async function whenAnswered({ hhs, space }) {
+  const failed = new AbortController(), signal = AbortSignal.any([failed.signal, AbortSignal.timeout(AnswerMs)]);
+  const checkPeers = () => hhs.peers().then(peers => peers.every(peer => peer.trouble) && failed.abort(), console.warn);
+  const stop = hhs.onPeers(checkPeers);
+  checkPeers();
+  try {
+    for await (const { unsealed } of space.watchStatus({ signal })) if (unsealed === 0) return;
+  } finally {
+    stop();
+  }
 }
 
 /**

@@ -9,7 +9,7 @@ import { deleteNotes } from './notes.js';
 import { followNotifications } from './notifications.js';
 import { page } from './page.js';
 import { keepRelease } from './release.js';
-import { sendSubmissions } from './sending.js';
+import { deliverSubmissions, sendSubmissions } from './sending.js';
 import { relay, title } from './site.js';
 import { askForPersistence } from './storage.js';
 import { StoredGroups } from './stored-groups.js';
@@ -57,19 +57,21 @@ async function run(app) {
   document.addEventListener('visibilitychange', () => document.hidden || redraw());
   setInterval(() => document.hidden || redraw(), RefreshMs);
 
-  // The runtime has one thread, so the sync would delay the first live screen, and the write that waits for it.
-  const whenLive = stored?.whenReplaced;
-  const opening = openStore(app.name, whenLive);
+  // The runtime has one thread, so the sync would delay the first live screen. Only an unsent submission comes before that.
+  /** @type {PromiseWithResolvers<void>} */
+  const sync = Promise.withResolvers();
+  const opening = openStore(app.name, stored && Promise.race([stored.whenReplaced, sync.promise]));
   const space = await enter(opening, app);
   const hhs = await opening;
   const group = new Group(new StoredGroups(hhs, app.name), space);
   const view = () => draw(group, app);
-  show(view);
   addEventListener('hashchange', () => {
     if (isWelcomeAddress()) return location.reload();
     scrollTo(0, 0);
     show(view);
   });
+  if (stored) await deliverSubmissions(group, app, sync.resolve);
+  show(view);
   askForPersistence();
   await group.follow(redraw);
 }
