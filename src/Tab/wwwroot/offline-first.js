@@ -47,8 +47,8 @@ serviceWorker.addEventListener('message', (/** @type {WorkerEvent & MessageEvent
 serviceWorker.addEventListener('fetch', (/** @type {RequestEvent} */ event) => {
   const { method, mode, url, cache } = event.request;
   if (method !== 'GET' || new URL(url).origin !== location.origin) return;
-  const asksForServer = !event.request.destination && !url.endsWith('.js') && ['no-cache', 'no-store', 'reload'].includes(cache);
-  if (!asksForServer) event.respondWith(mode === 'navigate' ? servePage(event) : serveFile(event));
+  const skipsRelease = !event.request.destination && !url.endsWith('.js') && ['no-cache', 'no-store', 'only-if-cached', 'reload'].includes(cache);
+  if (!skipsRelease) event.respondWith(mode === 'navigate' ? servePage(event) : serveFile(event));
 });
 
 /** @param {RequestEvent} event */

@@ -314,13 +314,16 @@ async function whole(url, integrity) {
 }
 
 /**
- * An assembly's name has its version, so it can skip the service worker. The runtime cannot, or the browser would not keep its compiled code.
+ * These files have their versions in their names, so they can skip the service worker.
+ * The native runtime comes from the HTTP cache if possible, because Chromium keeps compiled code only beside that copy.
  * @param {string} type
  * @param {string} url
+ * @param {string} integrity
  */
-async function fetchCached(type, url) {
-  const cached = type === 'assembly' && await caches.match(url, { ignoreVary: true }).catch(() => undefined);
-  return cached || fetch(url);
+async function fetchCached(type, url, integrity) {
+  const reading = type === 'dotnetwasm' ? fetch(url, { integrity, cache: 'only-if-cached', mode: 'same-origin' }) : caches.match(url, { ignoreVary: true });
+  const cached = await reading.catch(() => undefined);
+  return cached?.ok ? cached : fetch(url);
 }
 
 // Tells a page how much has come, so that people see it go on.
@@ -333,7 +336,7 @@ async function watched(url, integrity) {
 
 async function start({ store, notKept, isWatched, isCached, delaysSync = false, ...how }) {
   // The service worker has checked the files of a cached release, and they come too quickly for a progress bar.
-  if (isCached) dotnet.withResourceLoader((type, name, url) => type === 'dotnetjs' ? null : fetchCached(type, url));
+  if (isCached) dotnet.withResourceLoader((type, name, url, integrity) => type === 'dotnetjs' ? null : fetchCached(type, url, integrity));
   else if (isWatched) dotnet.withResourceLoader((type, name, url, integrity) => type === 'dotnetjs' ? null : watched(url, integrity));
   // What runs often is compiled. That costs more than it gains as early as the runtime begins with it: a first sync took a third more of the processor.
   const made = dotnet.withRuntimeOptions(['--jiterpreter-minimum-trace-hit-count=20000']).create();
