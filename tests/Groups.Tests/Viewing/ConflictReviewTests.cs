@@ -122,6 +122,7 @@ public sealed class ConflictReviewTests
         Assert.Equal((others, isConflict), (_group.Final.Rules.Text, _group.Review.ContainsKey(write)));
         if (!isConflict) return;
 
+        Assert.Equal(write, Assert.Single(_group.Ask<ReviewMessages.Lost[]>(new ReviewMessages.GetLost(0, 10))).Account.Entry);
         Assert.Contains("changed the rules meanwhile", ReasonInReview(), StringComparison.Ordinal);
         _group.Write(SpacePayloads.Resolve(write, isRetried: true));
         _group.SealPending();

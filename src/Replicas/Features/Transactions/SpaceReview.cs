@@ -26,7 +26,7 @@ internal sealed class SpaceReview(Settlement settled)
 
     /// <summary>Returns a part of <see cref="Entries"/>, with or without the transactions that were written with <see cref="OnConflict.Void"/>.</summary>
     public IEnumerable<int> Page(int skip, int most, bool includesVoid) =>
-        Entries.Where(entry => includesVoid || settled.Find(entry)!.Verdict.Fate == Fate.Pending).Skip(skip).Take(most);
+        Entries.Where(entry => includesVoid || IsReviewed(entry)).Skip(skip).Take(most);
 
     /// <summary>The number of <see cref="Entries"/>.</summary>
     public int Count => settled.OpenCount - Hidden.Count(settled.State.Open.ContainsKey);
@@ -38,6 +38,9 @@ internal sealed class SpaceReview(Settlement settled)
         // A server passes on only the writes that it has accepted.
         return device != OwnDevice && !ServedSpace.IsServed(_space.Create);
     }
+
+    // New rules have the fate of a void transaction, although their author has not chosen that.
+    private bool IsReviewed(int entry) => settled.Find(entry)!.Verdict.Fate == Fate.Pending || GroupSpace.Of(_space)?.EntryAt(entry) is Amendment;
 
     private IEnumerable<int> Hidden =>
         Unwanted.Union(CounterStarts.RolledBackIn(settled)).Union(RefusedTyping.In(settled).SelectMany(typing => typing.Entries.Skip(1)));
