@@ -5,9 +5,11 @@ namespace Hhs.Groups;
 internal sealed record PlainWrite(KeyId Device, long Number, ReadOnlyMemory<byte> Nonce, ReadOnlyMemory<byte> Json)
 {
     /// <summary>Makes a device's own write. The nonce is derived, so that a restored device comes to the same id when it repeats an upgrade.</summary>
-    public static PlainWrite Create(MemberSecret device, ContentHash group, long number, ReadOnlyMemory<byte> json)
+    /// <remarks>Equal writes with one number get different ids if they have different times.</remarks>
+    public static PlainWrite Create(MemberSecret device, ContentHash group, long number, ReadOnlyMemory<byte> json, long? time = null)
     {
-        byte[] nonce = GroupCrypto.Labelled("nonce").Hash(group).Long(number).Fixed(json.Span).ToKey(GroupCrypto.RootOf(device));
+        var subject = GroupCrypto.Labelled("nonce").Hash(group).Long(number).Fixed(json.Span);
+        byte[] nonce = (time is null ? subject : subject.Long(time.Value)).ToKey(GroupCrypto.RootOf(device));
         return new(device.Signing.KeyId, number, nonce.AsMemory(0, NonceBytes), json);
     }
 

@@ -40,7 +40,10 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
     {
         var device = own.Device!.Signing.KeyId;
         long known = Math.Max(highest, _byDevice.GetValueOrDefault(device)?.Max?.Number ?? 0);
-        Unsent = AddWithNumber(transaction, Math.Max(known + 1, environment.UtcNow().ToUnixTimeMilliseconds()));
+        long now = environment.UtcNow().ToUnixTimeMilliseconds();
+
+        // After a clock was ahead, a restored device repeats numbers. Its new increment must not pass for an equal one that has counted.
+        Unsent = AddWithNumber(transaction, Math.Max(known + 1, now), time: known > now + TimeSpan.MillisecondsPerSecond ? now : null);
         return Unsent.Value;
     }
 
@@ -52,9 +55,9 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
     }
 
     /// <summary>Adds a write with a given number. If the device has used a higher one already, the write goes to the review.</summary>
-    public ContentHash AddWithNumber(Literal.Map transaction, long number)
+    public ContentHash AddWithNumber(Literal.Map transaction, long number, long? time = null)
     {
-        var plain = PlainWrite.Create(own.Device!, logs.Group, number, JsonText.Write(transaction));
+        var plain = PlainWrite.Create(own.Device!, logs.Group, number, JsonText.Write(transaction), time);
         var write = new OpenedWrite(plain.IdIn(logs.Group), plain, transaction);
         Restore(write);
         return write.Id;

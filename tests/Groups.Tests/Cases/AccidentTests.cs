@@ -49,6 +49,25 @@ public sealed class AccidentTests
         Assert.Equal([Right.Write], rights.Where(right => wishes.WillRaiseAbove(eve, right) || wishes.WillLowerBelow(eve, right)));
     }
 
+    [Fact]
+    public void A_restored_device_whose_clock_was_ahead_does_not_take_a_new_write_for_an_equal_earlier_one()
+    {
+        var network = TestNetwork.Started();
+        var ann = network.Ann;
+        WithClockAhead(ann, () => ann.Take("a"));
+        network.Settle();
+        var backup = ann.Store.Copy();
+        ann.Take("b");
+        ann.Free("b");
+        network.Wait(TimeSpan.FromDays(1));
+
+        ann.Restart(backup);
+        var again = ann.Take("b");
+        network.Sync(network.Relay, ann);
+
+        Assert.Equal(Outbox.OutcomeUnknown, ann.Review.GetValueOrDefault(again));
+    }
+
     private static Wish Admit(TestNode manager, TestNode device)
     {
         var wish = manager.Actions.Give(device.Person!.Id, Right.Write, [device.Cards[0]]);
