@@ -31,10 +31,11 @@ internal sealed class RevertDraft(TransactionDraft draft, TextIds ids)
         List<KeyValuePair<string, Literal>> restored = [], amounts = [];
         foreach (string name in change.Properties)
         {
+            var edited = Array.Find(change.Texts, text => text.Field == name);
             if (ReverseOfIncrements(change, name) is { } amount && ItemMap.Sum(present[name], amount) is not null) amounts.Add(new(name, amount));
             else if (Equals(present[name], before[name])) continue;
-            else if (Equals(present[name], after[name])) restored.Add(new(name, before[name] ?? ItemMap.Null));
-            else if (Array.Find(change.Texts, text => text.Field == name) is { } edited) ReverseTyping(change, edited);
+            else if (Equals(present[name], after[name]) && !HasSameIds(change, edited)) restored.Add(new(name, before[name] ?? ItemMap.Null));
+            else if (edited is not null) ReverseTyping(change, edited);
             else return false;
         }
         if (amounts.Count > 0) Add(change.Map, GroupPayloads.Increment(change.Key, Literal.Map.FromPairs([.. amounts])));
@@ -51,13 +52,21 @@ internal sealed class RevertDraft(TransactionDraft draft, TextIds ids)
         return ItemMap.Sum(change.Before![name] ?? 0, total) == after.Value ? -total : null;
     }
 
-    // The ids of the characters let later typing stay.
+    // Only an update can make a text missing again.
+    private bool HasSameIds(FeedChange change, FeedText? text) =>
+        text is { Before.Text.Length: > 0 } && draft.IsText(change.Map, text.Field) && TextOf(change, text).Runs.SequenceEqual(text.After.Runs);
+
+    // The ids of the characters let later typing stay. All members put a passage back under the same ids, so that it returns only once.
     private void ReverseTyping(FeedChange change, FeedText text)
     {
-        var present = draft.ItemsOf(change.Map).TextOf(change.Key, text.Field);
-        var operation = TextChange.Between(text.Before, text.After).Revert(present);
-        if (!operation.IsEmpty) Add(change.Map, ids.Number(operation, present).ToPayload(change.Key, text.Field));
+        var (edit, present) = (TextChange.Between(text.Before, text.After), TextOf(change, text));
+        var operation = edit.Revert(present).WithoutRuns() with { Id = edit.RevertId };
+        var taken = present.Runs.Where(run => run.Within(operation.NewIds).Count > 0).ToList();
+        if (operation.IsEmpty || taken.Exists(run => run.IsVisible)) return;
+        Add(change.Map, (taken.Count > 0 ? ids.Number(operation, present) : operation).ToPayload(change.Key, text.Field));
     }
+
+    private SharedText TextOf(FeedChange change, FeedText text) => draft.ItemsOf(change.Map).TextOf(change.Key, text.Field);
 
     private void Add(string map, Literal.Map operation)
     {

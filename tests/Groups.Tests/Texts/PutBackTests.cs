@@ -32,6 +32,27 @@ public sealed class PutBackTests
         Assert.Single(_ann.Review);
     }
 
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public void A_deleted_passage_that_two_members_put_back_returns_once(bool hasSeenOther)
+    {
+        var before = _ann.View.Final;
+        _ann.Type(new TextSplice(1, 3, ""));
+        _ann.Sync();
+        _bob.Sync();
+        var revert = new FeedRevert([FeedChange.Of(new(Map, Key), before, _ann.View.Final, [])]);
+
+        _ann.Write(revert);
+        _ann.CatchUp();
+        _ann.Type(new TextSplice(0, 0, ">"));
+        _ann.Sync();
+        if (hasSeenOther) _bob.Sync();
+        _bob.Write(revert);
+        _bob.Sync();
+
+        Assert.Equal(1 + Long.Length, _bob.Present.Length);
+    }
+
     [Fact]
     public void An_undone_item_with_the_longest_key_can_be_put_back()
     {

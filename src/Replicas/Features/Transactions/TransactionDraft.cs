@@ -43,6 +43,8 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
     /// <summary>Returns the items of a map, in which one key has its item after the operations so far. The others may be older.</summary>
     public ItemMap ItemsFor(string map, string key) => _touched.Contains((map, key)) ? ItemsOf(map) : ItemsBefore(map);
 
+    public bool IsText(string map, string field) => RulesOf(map)?.IsText(field) == true;
+
     /// <summary>Adds an operation. A malformed one is added as it is, so that the transaction is refused.</summary>
     /// <param name="map">The map's name.</param>
     /// <param name="operation">The operation.</param>

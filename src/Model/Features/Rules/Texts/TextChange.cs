@@ -23,6 +23,9 @@ internal sealed record TextChange(TextRun[] Inserted, (TextRun Ids, string Text)
         return new([.. inserted], [.. deleted]);
     }
 
+    /// <summary>A first id for the passages that <see cref="Revert"/> inserts, which is the same on all devices.</summary>
+    public long RevertId => TextIds.FromBytes(CanonicalJson.Hash(Deleted is [var first, ..] ? first.Ids.First : 0).ToBytes());
+
     /// <summary>Returns the operation that deletes the inserted ids, and inserts each deleted passage again at its old place. It may be empty.</summary>
     public TextOperation Revert(SharedText now)
     {
