@@ -29,6 +29,11 @@ public sealed class CachedReleaseTests(ChromiumFixture chromium) : IClassFixture
         Assert.Equal("1 1 1", await VisitAsync(page, site, "?from=mail#tab"));
         Assert.Empty(_requests.Except(["/offline-first.js", "/release.json", "/favicon.ico"]));
 
+        // The worker asks the HTTP cache for the native runtime, because only that has its compiled code. The release must not answer instead.
+        await page.Client.SendAsync("Network.clearBrowserCache");
+        const string IsInHttpCache = "fetch('data.json', { cache: 'only-if-cached', mode: 'same-origin' }).then(answer => answer.ok, () => false)";
+        Assert.False(await page.EvaluateExpressionAsync<bool>(IsInHttpCache));
+
         (_release, _isHalfDeployed) = (2, true);
         Assert.Equal("NotStored", await page.EvaluateExpressionAsync<string>(Keep));
         Assert.Equal("1 1 1", await VisitAsync(page, site));

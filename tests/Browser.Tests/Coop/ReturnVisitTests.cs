@@ -46,6 +46,7 @@ public sealed class ReturnVisitTests(ChromiumFixture chromium) : IClassFixture<C
         await ann.WhenAppIsKeptAsync();
 
         app.Disconnect();
+        await ann.Page.Client.SendAsync("Network.clearBrowserCache");   // The runtime must then come from the kept release.
         await ReturnAsync(ann, app);
         await ann.SeesAsync(Markup);
         await ann.SeesButtonsAsync("", "Post", "Reply", "Reply", "Reply");

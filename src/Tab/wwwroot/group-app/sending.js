@@ -70,8 +70,9 @@ export function refusedSubmissionNotices(group) {
  * @param {Group} group
  */
 async function whenAnswered({ hhs, space }) {
-  const failed = new AbortController(), signal = AbortSignal.any([failed.signal, AbortSignal.timeout(AnswerMs)]);
-  const checkPeers = () => hhs.peers().then(peers => peers.every(peer => peer.trouble) && failed.abort(), console.warn);
+  const waiting = new AbortController(), { signal } = waiting;
+  setTimeout(() => waiting.abort(), AnswerMs);
+  const checkPeers = () => hhs.peers().then(peers => peers.every(peer => peer.trouble) && waiting.abort(), console.warn);
   const stop = hhs.onPeers(checkPeers);
   checkPeers();
   try {

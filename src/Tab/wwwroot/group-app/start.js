@@ -58,9 +58,8 @@ async function run(app) {
   setInterval(() => document.hidden || redraw(), RefreshMs);
 
   // The runtime has one thread, so the sync would delay the first live screen. Only an unsent submission comes before that.
-  /** @type {PromiseWithResolvers<void>} */
-  const sync = Promise.withResolvers();
-  const opening = openStore(app.name, stored && Promise.race([stored.whenReplaced, sync.promise]));
+  let startSync = () => {};
+  const opening = openStore(app.name, stored && new Promise(resolve => stored.whenReplaced.then(startSync = resolve)));
   const space = await enter(opening, app);
   const hhs = await opening;
   const group = new Group(new StoredGroups(hhs, app.name), space);
@@ -70,7 +69,7 @@ async function run(app) {
     scrollTo(0, 0);
     show(view);
   });
-  if (stored) await deliverSubmissions(group, app, sync.resolve);
+  if (stored) await deliverSubmissions(group, app, startSync);
   show(view);
   askForPersistence();
   await group.follow(redraw);
