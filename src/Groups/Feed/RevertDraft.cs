@@ -34,9 +34,8 @@ internal sealed class RevertDraft(TransactionDraft draft, TextIds ids)
             var edited = Array.Find(change.Texts, text => text.Field == name);
             if (ReverseOfIncrements(change, name) is { } amount && ItemMap.Sum(present[name], amount) is not null) amounts.Add(new(name, amount));
             else if (Equals(present[name], before[name])) continue;
-            else if (Equals(present[name], after[name]) && !HasSameIds(change, edited)) restored.Add(new(name, before[name] ?? ItemMap.Null));
-            else if (edited is not null) ReverseTyping(change, edited);
-            else return false;
+            else if (Equals(present[name], after[name]) && !IsRestoredByIds(change, edited)) restored.Add(new(name, before[name] ?? ItemMap.Null));
+            else if (edited is null || !TryReverseTyping(change, edited)) return false;
         }
         if (amounts.Count > 0) Add(change.Map, GroupPayloads.Increment(change.Key, Literal.Map.FromPairs([.. amounts])));
         if (restored.Count > 0) Add(change.Map, GroupPayloads.Update(change.Key, Literal.Map.FromPairs([.. restored])));
@@ -52,18 +51,35 @@ internal sealed class RevertDraft(TransactionDraft draft, TextIds ids)
         return ItemMap.Sum(change.Before![name] ?? 0, total) == after.Value ? -total : null;
     }
 
-    // Only an update can make a text missing again.
-    private bool HasSameIds(FeedChange change, FeedText? text) =>
-        text is { Before.Text.Length: > 0 } && draft.IsText(change.Map, text.Field) && TextOf(change, text).Runs.SequenceEqual(text.After.Runs);
+    // Only an update can make a text missing again. A write can also have dropped, moved or taken the ids that its reverse needs.
+    private bool IsRestoredByIds(FeedChange change, FeedText? text)
+    {
+        if (text is not { Before.Text.Length: > 0 } || !draft.IsText(change.Map, text.Field)) return false;
+        if (!TextOf(change, text).Runs.SequenceEqual(text.After.Runs)) return false;
+        var operation = ReverseOf(text, text.After);
+        return operation.Steps <= SharedText.DeletedRunsMax && text.After.Apply(operation, out _)?.Text == text.Before.Text;
+    }
+
+    // Any member can write under the ids of a passage's return, so only its letters show that it is back.
+    private bool TryReverseTyping(FeedChange change, FeedText text)
+    {
+        var present = TextOf(change, text);
+        var operation = ReverseOf(text, present);
+        if (!text.After.HasAny(operation.NewIds) && present.Runs.Any(run => run.IsVisible && run.Within(operation.NewIds).Count > 0))
+        {
+            if (!operation.Inserts.All(passage => present.Text.Contains(passage.Text, StringComparison.Ordinal))) return false;
+            operation = operation with { Inserts = [] };
+        }
+        if (present.HasAny(operation.NewIds)) operation = ids.Number(operation, present);
+        if (!operation.IsEmpty) Add(change.Map, operation.ToPayload(change.Key, text.Field));
+        return true;
+    }
 
     // The ids of the characters let later typing stay. All members put a passage back under the same ids, so that it returns only once.
-    private void ReverseTyping(FeedChange change, FeedText text)
+    private static TextOperation ReverseOf(FeedText text, SharedText present)
     {
-        var (edit, present) = (TextChange.Between(text.Before, text.After), TextOf(change, text));
-        var operation = edit.Revert(present).WithoutRuns() with { Id = edit.RevertId };
-        var taken = present.Runs.Where(run => run.Within(operation.NewIds).Count > 0).ToList();
-        if (operation.IsEmpty || taken.Exists(run => run.IsVisible)) return;
-        Add(change.Map, (taken.Count > 0 ? ids.Number(operation, present) : operation).ToPayload(change.Key, text.Field));
+        var edit = TextChange.Between(text.Before, text.After);
+        return edit.Revert(present).WithoutRuns() with { Id = edit.RevertId };
     }
 
     private SharedText TextOf(FeedChange change, FeedText text) => draft.ItemsOf(change.Map).TextOf(change.Key, text.Field);

@@ -47,6 +47,54 @@ public sealed class HostileRevertTests
         AssertReverted(before, GroupItems.Of(before.Rules, [(Map, cut)]), Transact(GroupPayloads.Update("0", Literal.Map.Empty)));
     }
 
+    [Fact]
+    public void A_replaced_text_comes_back_in_its_order() => AssertReverted(Typed(), [Replace("spam")]);
+
+    [Fact]
+    public void A_replaced_text_comes_back_in_its_order_beside_later_typing()
+    {
+        var (before, after) = (Typed(), After(Typed(), Replace("spam")));
+        var typed = After(after, Edit(9_000, [new(0, ">")]));
+
+        Assert.Equal(">You may not go.", NotesAfterRevert(before, after, typed));
+    }
+
+    [Fact]
+    public void A_text_comes_back_although_the_write_has_deleted_more_runs_than_it_keeps()
+    {
+        var everyOther = Enumerable.Range(0, SharedText.DeletedRunsMax + 9).Select(unit => new TextRun(1 + (2 * unit), 1)).ToArray();
+
+        AssertReverted([Literal.Map.Of((Field, string.Concat(Enumerable.Repeat("ab", everyOther.Length))))], Edit(99_000, [], everyOther));
+    }
+
+    [Fact]
+    public void A_write_cannot_stop_its_revert_by_taking_the_ids_of_that() => AssertReverted(Typed(), [Edit(RevertIdOfNot, [new(0, " ")], Not)]);
+
+    [Fact]
+    public void A_revert_fails_if_a_later_write_has_put_other_letters_under_its_ids()
+    {
+        var after = After(Typed(), Edit(9_000, [], Not));
+
+        Assert.Null(NotesAfterRevert(Typed(), after, After(after, Edit(RevertIdOfNot, [new(0, "    ")]))));
+    }
+
+    // Returns null if the revert is refused.
+    private static string? NotesAfterRevert(GroupItems before, GroupItems after, GroupItems present)
+    {
+        var ann = new Typist("ann", present, [], new Random(1));
+        var revert = new FeedRevert([FeedChange.Of(new(Map, "0"), before, after, [])]);
+        return ann.Write(revert) is null ? null : ann.View.Shown[Map]!["0"]!.Text(Field);
+    }
+
+    private static GroupItems Typed() => After(With([Literal.Map.Of((Field, "You may go."))]), Edit(Not.First, [new(8, "not ")]));
+
+    private static GroupItems After(GroupItems items, Literal.Map operation) => items.Judge(Transact(operation), Author("eve")).After;
+
+    private static Literal.Map Replace(string text) => GroupPayloads.Update("0", Literal.Map.Of((Field, text)));
+
+    private static Literal.Map Edit(long id, TextInsert[] inserts, params TextRun[] deletions) =>
+        new TextOperation(id, inserts, deletions).ToPayload("0", Field);
+
     private static void AssertReverted(Literal.Map[] items, params Literal.Map[] operations) => AssertReverted(With(items), operations);
 
     private static void AssertReverted(GroupItems before, Literal.Map[] operations)
@@ -77,4 +125,7 @@ public sealed class HostileRevertTests
     }
 
     private static Literal.Map Increment(int votes) => GroupPayloads.Increment("0", Literal.Map.Of(("votes", votes)));
+
+    private static readonly TextRun Not = new(500, 4);
+    private static readonly long RevertIdOfNot = new TextChange([], [(Not, "not ")]).RevertId;
 }

@@ -33,6 +33,8 @@ internal sealed record TextChange(TextRun[] Inserted, (TextRun Ids, string Text)
         var visible = TextRun.Merge(now.Runs.Where(run => run.IsVisible));
         var missing = Deleted.Where(passage => !TextRun.Common([passage.Ids], visible).Any());
         var inserts = missing.Select(passage => new TextInsert(passage.Ids.First, passage.Text));
-        return TextEdits.Fit(TextEdits.Of(inserts, TextRun.Common(Inserted, visible)), now, seen: null);
+
+        // The inserts are not sorted by their anchors yet, so passages that have lost their places keep their order.
+        return TextEdits.Fit(new(0, [.. inserts], [.. TextRun.Common(Inserted, visible)]), now, seen: null);
     }
 }
