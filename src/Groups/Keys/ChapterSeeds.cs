@@ -38,6 +38,11 @@ internal sealed class ChapterSeeds(GroupLogs logs, ReceivedSecrets secrets, Grou
     public int KeyBlockIn(ChapterLog log) => log.KeyBlocks.FirstOrDefault(number =>
         log.BlockAt(number).Entries.Any(entry => logs.Diary.Find(Note.KeyCheck, entry.Id) is { Length: > HashBytes }));
 
+    /// <summary>Returns the chapter's key that follows from an entry which this device has found true, or null.</summary>
+    public byte[]? KeyIn(GroupEntry entry) => entry.Body is ChapterEntry.Key key && logs.Diary.Find(Note.KeyCheck, entry.Id) is { Length: > HashBytes } note
+        ? GroupCrypto.ChapterKey(key.ChapterId, note.Span[HashBytes..], secrets.GroupSecret)
+        : null;
+
     /// <summary>Returns every key that this device has ever had for a chapter, also on a branch that was undone.</summary>
     public IEnumerable<byte[]> AllKeysOf(ContentHash chapter) =>
         TrueSeeds().Where(each => each.Chapter == chapter).Select(each => GroupCrypto.ChapterKey(chapter, each.Seed.Span, secrets.GroupSecret));

@@ -36,10 +36,15 @@ internal sealed record LeftBranch(GroupState State, ChapterPlace Place, ContentH
     /// <summary>Returns the blocks of this branch that the line lacks. The device must have read the line up to <paramref name="current"/>.</summary>
     public IEnumerable<Block> BlocksLeft(GroupLogs logs, GroupState current)
     {
-        var chapters = logs.RosterLog.LineTo(At)?.Chapters.SkipWhile(chapter => chapter.Id != FirstChapter) ?? [];
-        var ends = chapters.TakeWhile(chapter => chapter.Id != Place.ChapterId).Select(chapter => chapter.Last).OfType<ChapterPlace>().Append(Place);
         bool hasForked = WasApart || !logs.Roster.Has(At) || State.Numbers.Any(device => device.Value > current.Numbers[device.Key]);
-        return ends.SelectMany(end => BlocksLeftBefore(end, logs, hasForked));
+        return EndsIn(logs.RosterLog.LineTo(At)).SelectMany(end => BlocksLeftBefore(end, logs, hasForked));
+    }
+
+    /// <summary>Returns the last place that the device has read in each chapter, given the roster up to <see cref="At"/>.</summary>
+    public IEnumerable<ChapterPlace> EndsIn(Roster? branch)
+    {
+        var chapters = branch?.Chapters.SkipWhile(chapter => chapter.Id != FirstChapter) ?? [];
+        return chapters.TakeWhile(chapter => chapter.Id != Place.ChapterId).Select(chapter => chapter.Last).OfType<ChapterPlace>().Append(Place);
     }
 
     private static IEnumerable<Block> BlocksLeftBefore(ChapterPlace end, GroupLogs logs, bool hasForked)

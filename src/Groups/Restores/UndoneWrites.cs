@@ -102,8 +102,13 @@ internal sealed class UndoneWrites
         foreach (var write in writes.Where(write => IsOwn(write) && (!hasSkipped || write.Number > current.Numbers[write.Device])))
             _review.AddUndone(write, now, isShown: false);
 
+        var branch = _logs.RosterLog.LineTo(left.At) ?? Roster;
+        var effects = writes.TrueForAll(IsOwn) ? null : new BranchEffects(_logs, _seeds, branch).Find(left, _loader.Origin);
+        writes.RemoveAll(write => !IsOwn(write) && effects?.ContainsKey(write.Id) == false);
+
         // Own items come first, because the list is bounded, and the rules often let only their author put them back.
-        var operations = writes.OrderByDescending(IsOwn).SelectMany(write => GroupTransactions.OperationsOf(write.Transaction)).ToList();
+        var operations = writes.OrderByDescending(IsOwn).SelectMany(write => GroupTransactions.OperationsOf(write.Transaction)
+            .Where(each => IsOwn(write) || effects?[write.Id].Contains((each.Map, each.Key)) != false)).ToList();
         var raised = operations.Where(each => each.Action == "increment").Select(each => (each.Map, each.Key)).ToHashSet();
         var keys = operations.Select(each => (each.Map, each.Key)).Concat(hasDropped ? KeysDiffering(before, now) : []).Distinct();
         var items = keys.Select(item => new UndoneEntry(UndoneKind.Item, item.Map, item.Key, before[item.Map]?[item.Key]) { IsCounted = raised.Contains(item) })
@@ -113,14 +118,13 @@ internal sealed class UndoneWrites
         List.Add(hasRules ? [new(UndoneKind.Rules, "", "", before.Rules.Text), .. items] : items);
 
         // An erasure of a history changes no item, so no comparison shows it.
-        var branch = _logs.RosterLog.LineTo(left.At) ?? Roster;
         List.Add(HistoriesErasedBy(writes, branch).Select(item => UndoneEntry.Notice($"the erasure of the history of {item}. {EraseAgain}")));
         if (hasDropped)
             List.Add(HistoriesMissingIn(before, branch, now).Select(item => UndoneEntry.Notice($"any erasure of the history of {item}. {EraseAgain}")));
         if (items.Count > 0) Listed?.Invoke();
     }
 
-    // The writes include refused ones, by which any writer could have an owner asked to erase a history.
+    // The writes may include refused ones, by which any writer could have an owner asked to erase a history.
     private static IEnumerable<string> HistoriesErasedBy(List<OpenedWrite> writes, Roster branch)
     {
         var owners = branch.Line.SelectMany(seal => seal.Rights).Where(change => change.After == Right.Own).Select(change => change.Person).ToHashSet();

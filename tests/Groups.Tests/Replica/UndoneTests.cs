@@ -265,6 +265,22 @@ public sealed class UndoneTests
         Assert.Single(_cy.Undone);
     }
 
+    [Fact]
+    public void Writes_that_were_refused_or_changed_nothing_list_nothing()
+    {
+        Sealed(() => Ann.Take("a"), () => Ann.Take("other"));
+        WhileAnnIsAway(
+            () => _bob.Write([], GroupPayloads.Increment("a", Count(1))),
+            () => _bob.Write([], GroupPayloads.Increment("other", Literal.Map.Empty)),
+            () => _bob.Replica.Add(GroupPayloads.Rules(OpenRules)),
+            () => _cy.Take("c"));
+        Sealed(() => Ann.Replica.Add(GroupPayloads.Rules(TestNode.Rules + " ")));
+        _network.Sync(_next, _cy);
+
+        Assert.Equal(["c"], _cy.UndoneSeats.Keys);
+        Assert.Single(_cy.Undone);
+    }
+
     private void Sealed(params Action[] steps)
     {
         foreach (var step in steps)
