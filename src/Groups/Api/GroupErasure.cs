@@ -12,7 +12,7 @@ internal static class GroupErasure
     /// <param name="timeout">The longest wait.</param>
     /// <param name="cancel">Cancels the wait. The request stays queued.</param>
     /// <returns>Sentences about the copies that the call cannot reach.</returns>
-    /// <exception cref="HhsException">This device is no owner's, or the work is not done in time. In the second case it goes on.</exception>
+    /// <exception cref="HhsException">This device is no owner's, the relay has no room, or the work is late. In the last case it goes on.</exception>
     public static async Task<IReadOnlyList<string>> ForgetAsync(ObjectHandle group, TimeSpan timeout, CancellationToken cancel)
     {
         var needed = await group.WithNotesAsync(notes => FindNeededElsewhereAsync(group, notes.Host, cancel)).ConfigureAwait(false);

@@ -194,7 +194,7 @@ public interface IGroup<T> where T : class
     /// <remarks>Delete the items first. Another device's deletion must be final. Each other member's device erases them when it next syncs.</remarks>
     /// <param name="cancel">Cancels the wait. The request stays queued.</param>
     /// <returns>Sentences for the user that name the copies which the call cannot reach.</returns>
-    /// <exception cref="HhsException">You are no owner, the sealer stays away for a minute, or the group undoes writes meanwhile.</exception>
+    /// <exception cref="HhsException">You are no owner, the sealer is full or away for a minute, or the group undoes writes meanwhile.</exception>
     Task<IReadOnlyList<string>> ForgetAsync(CancellationToken cancel = default);
 
     /// <summary>Makes another relay or device the sealer, for example because the relay's key is lost. It needs an owner's recovery phrase.</summary>

@@ -57,7 +57,8 @@ internal sealed class ForgetRequest
 
     /// <summary>Asks for the next step. The caller has checked that the device may encrypt.</summary>
     /// <param name="isLevel">True if the device has all that the sealer has.</param>
-    public void Run(bool isLevel)
+    /// <param name="piecesMax">The largest base that a full sealer takes, or null.</param>
+    public void Run(bool isLevel, long? piecesMax)
     {
         if (_progress is null || !_reader.IsCurrent || _outbox.HasAnyUpTo(_progress.LastWrite)) return;
         if (!IsValid(_progress)) Save(_progress with { Head = Roster.Head.Id, FirstSeal = Undecided });
@@ -69,7 +70,8 @@ internal sealed class ForgetRequest
         }
 
         if (Roster.Present.Start < _progress.FirstSeal) _writer.EndChapter();
-        else if (_reader.PresentSeed?.Key is { } key && !_writer.IsPending) _writer.Write(_reader.Final!.Start, key, isNow: true);
+        else if (_writer.PendingPieces > piecesMax) Finish(NoRoom);
+        else if (_reader.PresentSeed?.Key is { } key && !_writer.IsPending && !_writer.Write(_reader.Final!.Start, key, isNow: true)) Finish(TooLarge);
     }
 
     private Roster Roster => _logs.Roster;
@@ -102,6 +104,9 @@ internal sealed class ForgetRequest
         Ruling.No("the group has gone back to an earlier state, so deleted items may be back: see the review, and erase again");
 
     private const int Undecided = int.MaxValue - 1;
+    private const string Remedy = "delete items or set rules without \"history\", and erase again";
+    private static readonly Reject NoRoom = Ruling.Over($"the relay has no room for the items with their kept history: raise its quota, {Remedy}");
+    private static readonly Reject TooLarge = Ruling.Over($"the items with their kept history have more than 512 MiB: {Remedy}");
     private static readonly Reject NoOwner = Ruling.No("only an owner lets the group forget");
 
     /// <param name="LastWrite">The number of the last own write before the call.</param>

@@ -224,7 +224,7 @@ internal sealed class GroupReplica : IOutbox
 
         // A base with "now" comes first, because it makes any other needless.
         bool isLevel = Sync.IsLevelWithSealer;
-        Parts.Forget.Run(isLevel);
+        if (Parts.Forget.IsUnderWay) Parts.Forget.Run(isLevel, isLevel ? Sync.RoomForBaseAfter(Parts.Loader.Newest) : null);
         Parts.Duties.Run(hasWrites: Parts.Outbox.Count > 0 || Parts.Forget.IsUnderWay, isLevel);
         if (isLevel && (Parts.Outbox.Count == 0 || Sync.IsRelayFull)) Parts.Renewal.Run(Sync.IsRelayFull);
         if (Parts.Reader.PresentSeed?.Key is { } key && !Parts.Doubts.HoldsBack) Parts.PendingWrites.Send(Parts.Reader.Final!, key);

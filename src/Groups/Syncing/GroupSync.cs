@@ -70,6 +70,10 @@ internal sealed class GroupSync
     /// <summary>True if the sealer or a chosen relay has no room for further writes.</summary>
     public bool IsRelayFull => _peers.Exists(peer => peer.Status is { IsFull: true } && IsSealerOrRelay(peer));
 
+    /// <summary>Returns the pieces of the largest base that the sealer takes after a given one, or null if it is not known to be full.</summary>
+    public long? RoomForBaseAfter(Request.Base? newest) =>
+        _peers.Exists(peer => peer.Status is { IsFull: true } && Access.IsSealer(peer)) ? _quota.PiecesMaxAfter(newest?.Pieces.Length ?? 1) : null;
+
     /// <summary>True if this device's writes must reach a full relay, because they delete items, or an erasure waits for them.</summary>
     public bool WantsToFreeRoom { get; set; }
 

@@ -46,6 +46,10 @@ internal sealed class RelayQuota(GroupLogs logs, RestoreWait wait, GroupEnvironm
     /// <summary>Counts a download that the relay has kept. Other blocks do not count, because any stranger can send them.</summary>
     public void OnStored(long bytes) => _downloaded = environment.IsFull() ? _downloaded + bytes : 0;
 
+    /// <summary>Returns the pieces of the largest base that a full relay takes: those of the newest one, and the transactions since.</summary>
+    /// <remarks>Kept history and the ids of texts can make a true base larger, but that would free no room.</remarks>
+    public long PiecesMaxAfter(int newestPieces) => newestPieces + ((BytesSinceBase + GroupLimits.PieceBytes - 1) / GroupLimits.PieceBytes);
+
     private Roster Roster => logs.Roster;
 
     private JudgedSeal? NewestBase => Roster.Bases is [.., var newest] ? newest : null;
@@ -89,12 +93,7 @@ internal sealed class RelayQuota(GroupLogs logs, RestoreWait wait, GroupEnvironm
         return fitting.DistinctBy(entry => Roster.PowerOf(entry.Author)).Any(first => ((Request.Base)first.Body).File == request.File);
     }
 
-    // The previous base and the transactions since. Kept history can make a true base larger, but that would free no room.
-    private long PiecesMax()
-    {
-        int pieces = NewestBase?.Detail is SealDetail.Based { File: var file } ? logs.Files.CountOf(file) : 1;
-        return pieces + ((BytesSinceBase + GroupLimits.PieceBytes - 1) / GroupLimits.PieceBytes);
-    }
+    private long PiecesMax() => PiecesMaxAfter(NewestBase?.Detail is SealDetail.Based { File: var file } ? logs.Files.CountOf(file) : 1);
 
     // It is more than the largest transaction, which may cross a reserve's end.
     private const int ReserveBytes = 1 << 20;

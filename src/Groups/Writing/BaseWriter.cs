@@ -20,6 +20,9 @@ internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, ChapterSeeds seeds
     /// <remarks>A restored device can get its own request back from a peer. It must then compute the file again, which nobody else may have.</remarks>
     public bool IsPending => OwnPending<Request.Base>().Any(logs.Files.IsComplete);
 
+    /// <summary>The pieces of the largest base of this device that waits for its seal, or 0.</summary>
+    public int PendingPieces => OwnPending<Request.Base>().Select(request => request.Pieces.Length).DefaultIfEmpty().Max();
+
     /// <summary>Asks for the end of the present chapter, so that a base can include its transactions.</summary>
     public void EndChapter()
     {
@@ -27,12 +30,14 @@ internal sealed class BaseWriter(GroupLogs logs, OwnKeys own, ChapterSeeds seeds
     }
 
     /// <summary>Asks for a base of the state at the present chapter's beginning, and stores its file for the sealer.</summary>
-    public void Write(GroupState start, byte[] key, bool isNow = false)
+    /// <returns>False if the state is too large for a base.</returns>
+    public bool Write(GroupState start, byte[] key, bool isNow = false)
     {
         var computed = bases.Compute(start, key);
-        if (computed.Pieces.Length > GroupLimits.PiecesMax) return;
+        if (computed.Pieces.Length > GroupLimits.PiecesMax) return false;
         logs.Files.Add(computed);
         Ask(new Request.Base(Roster.Head.Id, seeds.Of(Roster.Present)!.Place!, isNow, computed.Digest, computed.Hashes));
+        return true;
     }
 
     public void Contest()

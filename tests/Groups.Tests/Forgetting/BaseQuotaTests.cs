@@ -1,5 +1,6 @@
 using Hhs.Model;
 using Hhs.Model.Hashing;
+using Hhs.Model.Json;
 using static Hhs.Groups.GroupMessage;
 
 namespace Hhs.Groups.Tests.Forgetting;
@@ -93,6 +94,30 @@ public sealed class BaseQuotaTests
         network.Settle();
 
         Assert.Equal(network.Relay.Roster.Present, network.Relay.Replica.Parts.Holdings.First);
+    }
+
+    [Fact]
+    public void A_call_to_forget_fails_while_the_kept_history_is_too_large_for_a_full_relay()
+    {
+        var network = TestNetwork.Started();
+        var ann = network.Ann;
+        ann.Replica.Add(GroupPayloads.Rules("""{ "amend": {}, "maps": { "S": { "history": true, "fields": {}, "add": {}, "remove": {} } } }"""));
+        foreach (var keys in Enumerable.Range(0, 12_000).Select(key => $"{key}").Chunk(1_000))
+        {
+            ann.Replica.Add(SpacePayloads.Transact([], keys.Select(key => ("S", GroupPayloads.Put(key, Literal.Map.Empty))), isReviewed: true));
+            ann.Replica.Add(SpacePayloads.Transact([], keys.Select(key => ("S", GroupPayloads.Delete(key))), isReviewed: true));
+        }
+        ann.Advance();
+        while (ann.Replica.Parts.Logs.Chapters.Of(ann.Roster.Present).Transactions < 25) Assert.True(network.DeliverOne());
+        network.Relay.IsFull = true;
+        network.Relay.Advance();
+
+        Assert.Contains("raise its quota", ann.Do(actions => actions.Forget()).Error?.Detail, StringComparison.Ordinal);
+
+        ann.Replica.Add(GroupPayloads.Rules(TestNode.Rules));
+        var forgetting = ann.Do(actions => actions.Forget());
+        network.Wait(TimeSpan.FromMinutes(1));
+        TestNetwork.RequireDone(forgetting);
     }
 
     private static RawConnection Impersonate(TestNetwork network, TestNode device)
