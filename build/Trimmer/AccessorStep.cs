@@ -9,7 +9,8 @@ internal sealed class AccessorStep : LibraryStep
 {
     protected override void Run(LinkContext context)
     {
-        var accessors = ClosedTypes.SelectMany(type => type.Methods).Where(method => FieldUseOf(method) is not null).ToHashSet();
+        var accessors = ClosedTypes.Where(type => !IsOfRuntime(type)).SelectMany(type => type.Methods)
+            .Where(method => FieldUseOf(method) is not null).ToHashSet();
         foreach (var body in Bodies)
         {
             foreach (var call in body.Instructions.Where(instruction => instruction.OpCode.Code is Code.Call or Code.Callvirt))

@@ -8,7 +8,7 @@ namespace Hhs.Trimmer;
 /// <summary>A step of ILLink that changes only closed types, which no code of an app can name.</summary>
 /// <remarks>
 /// In a Blazor app, those are the internal types of our libraries. A page has no C# of its own, and says so by the custom data <c>HhsIsPage</c>.
-/// There all types are closed, except those of CoreLib, in which the runtime looks up members by name.
+/// There all types are closed.
 /// </remarks>
 internal abstract class LibraryStep : IStep
 {
@@ -28,7 +28,7 @@ internal abstract class LibraryStep : IStep
         if (context.TryResolve("Hhs.Model") is not { } model) return;
         AssemblyDefinition[] libraries = [model, .. FriendsOf(model).Select(context.TryResolve).OfType<AssemblyDefinition>()];
         _isPage = context.TryGetCustomData("HhsIsPage", out _);
-        if (_isPage) libraries = [.. context.GetAssemblies().Where(assembly => assembly.Name.Name != "System.Private.CoreLib")];
+        if (_isPage) libraries = context.GetAssemblies();
         var byAction = libraries.ToLookup(context.Annotations.GetAction);
         // An assembly that ILLink does not trim would keep its references to the members of the others.
         if (byAction.Any(group => group.Key is not (AssemblyAction.Link or AssemblyAction.Delete))) return;
@@ -40,6 +40,10 @@ internal abstract class LibraryStep : IStep
 
     protected static bool IsInternal(TypeDefinition type) =>
         type.IsNested ? type.IsNestedPrivate || type.IsNestedAssembly || IsInternal(type.DeclaringType) : type.IsNotPublic;
+
+    /// <summary>Whether the native runtime may look up the type's members by name, or replace their code.</summary>
+    protected static bool IsOfRuntime(TypeDefinition type) =>
+        type.Module.Assembly.Name.Name is "System.Private.CoreLib" or "System.Runtime.InteropServices.JavaScript";
 
     protected static bool IsGenerated(MethodDefinition method) => method.CustomAttributes.Any(attribute => attribute.AttributeType.Name == Generated);
 

@@ -16,10 +16,14 @@ internal sealed class MetadataStep : LibraryStep
         foreach (var method in Methods) RemoveAttributes(method, "StateMachineAttribute");
         foreach (var type in ClosedTypes.Where(type => !IsReflected(type, context.Annotations)))
         {
-            Signatures.Erase(type, context.Annotations.IsReflectionUsed);
-            Names.Shorten(type);
             type.Properties.Clear();
             foreach (var member in (ICustomAttributeProvider[])[type, .. type.Fields, .. type.Methods]) RemoveAttributes(member, Generated);
+            if (!IsOfRuntime(type))
+            {
+                Names.NumberMembers(type, context.Annotations.IsReflectionUsed);
+                Signatures.Erase(type, context.Annotations.IsReflectionUsed);
+            }
+            Names.Shorten(type);
         }
         foreach (var (reference, target) in references.Where(pair => pair.Target is not null))
         {

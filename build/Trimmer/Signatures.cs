@@ -14,7 +14,7 @@ internal static class Signatures
 
     public static void Erase(TypeDefinition type, Func<MethodDefinition, bool> isReflected)
     {
-        foreach (var field in type.Fields) field.FieldType = Erased(field.FieldType);
+        foreach (var field in type.Fields.Where(field => !field.HasConstant)) field.FieldType = Erased(field.FieldType);
         // Overloads and overrides are told apart by their signatures.
         var single = type.Methods.GroupBy(method => (method.Name, method.Parameters.Count)).Where(same => same.Count() == 1).Select(same => same.Single());
         foreach (var method in single.Where(method => method is { IsVirtual: false, HasBody: true } && (Names.IsGenerated(method) || !isReflected(method))))
@@ -36,7 +36,8 @@ internal static class Signatures
             declared.MetadataType == MetadataType.Object ? reference.Module.TypeSystem.Object : used;
     }
 
-    public static bool IsClass(TypeReference type) => type is { MetadataType: MetadataType.Class } or GenericInstanceType { IsValueType: false };
+    public static bool IsClass(TypeReference type) =>
+        type is { MetadataType: MetadataType.Class or MetadataType.String } or GenericInstanceType { IsValueType: false };
 
     private static TypeReference Erased(TypeReference type) => IsClass(type) ? type.Module.TypeSystem.Object : type;
 }
