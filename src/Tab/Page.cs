@@ -38,7 +38,10 @@ internal static partial class Page
         if (hasKeyFile) _store!.RecoveryKey = new WorkerKey();
         var journal = _store ?? (IJournal)new MemoryJournal();
         new UserSetting(journal).Recover(Note);
-        var environment = PeerEnvironment.Default with { OnGroupGeneration = OnGroupGeneration, SyncDelay = delaysSync ? SyncDelayMax : null };
+        var environment = PeerEnvironment.Default with
+        {
+            NewGroup = host => new GroupMachine(host), OnGroupGeneration = OnGroupGeneration, SyncDelay = delaysSync ? SyncDelayMax : null,
+        };
         _peer = new(journal, PortFrames.ConnectAsync, WebCrypto.VerifyAsync, environment: environment, createLogin: LoginLoader.Create);
         _peer.PeersChanged += () => Tell(PeersChanged, "{}");
         _peer.Logged += Note;

@@ -99,7 +99,8 @@ internal sealed class OpenObjects(
         IsOffline = IsOffline,
         IsChosenPeer = key => IsChosenPeer(key),
         Checks = environment.Checks,
-        NewGroup = environment.NewGroup ?? (host => new GroupMachine(host)),
+        // In a browser the host decides, so that the trimmer can remove the machine.
+        NewGroup = environment.NewGroup ?? (OperatingSystem.IsBrowser() ? null : host => new GroupMachine(host)),
         Waits = Waits,
         Restores = Restores,
         IsDiskFull = () => _isDiskFull,

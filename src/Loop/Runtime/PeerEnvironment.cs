@@ -67,7 +67,7 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     /// <summary>Finds an app's rules for entries from peers. Simulations set it for the peer that acts as the app's server.</summary>
     public FindChecks? Checks { get; init; }
 
-    /// <summary>Makes the machine of a group, for tests and for tabs that take turns. Null for the plain machine.</summary>
+    /// <summary>Makes the machine of a group, for tests and browsers. Null for the plain machine.</summary>
     public Func<IGroupHost, IGroupMachine>? NewGroup { get; init; }
 
     /// <summary>The waits of the groups that this peer seals, for a simulation that sets them by hand.</summary>

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Groups;
@@ -61,6 +62,7 @@ internal sealed class AppObjects(HhsPeer app) : INamedObjects
         return new(async cancel => (await app.Lifetime.OpenAsync(cancel)).Peer, Scope);
     }
 
+    [DynamicDependency(TabGroups.Constructors, typeof(GroupMachine))]
     public UserDevices CreateDevices()
     {
         app.Lifetime.OpenInBackground();
@@ -71,6 +73,7 @@ internal sealed class AppObjects(HhsPeer app) : INamedObjects
         }, Scope);
     }
 
+    [DynamicDependency(TabGroups.Constructors, typeof(GroupMachine))]
     public UserGroups CreateGroups()
     {
         app.Lifetime.OpenInBackground();
