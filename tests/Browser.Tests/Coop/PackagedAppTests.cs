@@ -27,7 +27,7 @@ public sealed class PackagedAppTests(ChromiumFixture chromium) : IClassFixture<C
         Assert.Equal("[]", verdict.GetProperty("installabilityErrors").GetRawText());
         Assert.Equal(["/group-app.js"], requests.Where(path => path.StartsWith("/group-app", StringComparison.Ordinal)));
         // A second copy of the library's modules would have a state of its own.
-        Assert.Contains("from \"./hhs.js\";", File.ReadAllText(Path.Combine(Site.Folder!, "group-app.js")), StringComparison.Ordinal);
+        Assert.Contains("from\"./hhs.js\";", File.ReadAllText(Path.Combine(Site.Folder!, "group-app.js")), StringComparison.Ordinal);
 
         Assert.Equal("blocked", await page.EvaluateFunctionAsync<string>("""
             () => new Promise(resolve => {

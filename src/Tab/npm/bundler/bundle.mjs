@@ -2,9 +2,10 @@
 // "dotnet publish src/Tab" calls it last. The default site is artifacts/tab/wwwroot.
 //
 // hhs.js contains every module that it imports. The address of each such module gets a stub that forwards to hhs.js.
-// So react.js, the editors and a page's own imports share their state and classes with hhs.js. All other scripts are copied unchanged.
+// So react.js, the editors and a page's own imports share their state and classes with hhs.js. All other scripts stay separate files.
 // group-app.js contains the folder group-app in the same way, and imports the library from hhs.js.
 // group-app-loader.js runs before both, so it has its own copy of the few functions that it needs.
+// The scripts lose their comments and spaces, but keep their names for stack traces.
 // The worker imports its scripts together with the runtime's loader, so joining those would save no round trip.
 /// <reference types="node" />
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -17,7 +18,8 @@ import { esbuild } from './install.mjs';
 
 const sources = fileURLToPath(new URL('../../wwwroot', import.meta.url));
 const site = process.argv[2] ?? fileURLToPath(new URL('../../../../artifacts/tab/wwwroot', import.meta.url));
-const options = { absWorkingDir: sources, bundle: true, write: false, charset: 'utf8' };
+const compact = { charset: 'utf8', minifyWhitespace: true, minifySyntax: true };
+const options = { ...compact, absWorkingDir: sources, bundle: true, write: false };
 const compressors = { '.br': brotliCompressSync, '.gz': gzipSync };
 const Entry = 'hhs.js', GroupApp = 'group-app.js', Loader = 'group-app-loader.js';
 
@@ -28,13 +30,15 @@ const groupModules = await findExports(allFiles.filter(file => /^group-app\/.*\.
 for (const file of allFiles.filter(name => /\.(js|css|d\.ts)$/.test(name))) writeScript(file, await publishedText(file));
 
 /** @param {string} file */
-function publishedText(file) {
+async function publishedText(file) {
   if (file === Entry) return makeBundle(modules);
   if (file === GroupApp) return makeGroupBundle();
   if (file === Loader) return makeLoader();
   if (modules.has(file)) return makeStub(file, modules, `./${Entry}`);
   if (groupModules.has(file)) return makeStub(file, groupModules, `../${GroupApp}`);
-  return readSource(file);
+  // noble.js is compact already, and begins with its licence.
+  if (!file.endsWith('.js') || file === 'noble.js') return readSource(file);
+  return (await esbuild.transform(readSource(file), compact)).code;
 }
 
 async function makeLoader() {
