@@ -94,7 +94,7 @@ public sealed class DeployedGroupTests
     {
         long sent = server.Answers.Sum(answer => answer.Bytes);
         TestContext.Current.TestOutputHelper?.WriteLine($"first visit: {sent} bytes");
-        Assert.InRange(sent, 2_000_000, 4_500_000);
+        Assert.InRange(sent, 2_000_000, 3_400_000);
     }
 
     // The page offers her no form, and the relay refuses a group that she founds without the page.
