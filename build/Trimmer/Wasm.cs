@@ -1,6 +1,6 @@
 namespace Hhs.Trimmer;
 
-/// <summary>Reads and writes the parts of a WebAssembly file. Source: the WebAssembly specification, chapter 5.</summary>
+/// <summary>Reads and writes the parts of a WebAssembly file. Source: WebAssembly Core Specification (2019), chapter 5.</summary>
 internal sealed class Wasm(ArraySegment<byte> bytes)
 {
     private ArraySegment<byte> _rest = bytes;
