@@ -62,7 +62,7 @@ internal sealed class AppObjects(HhsPeer app) : INamedObjects
         return new(async cancel => (await app.Lifetime.OpenAsync(cancel)).Peer, Scope);
     }
 
-    [DynamicDependency(TabGroups.Constructors, typeof(GroupMachine))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(GroupMachine))]
     public UserDevices CreateDevices()
     {
         app.Lifetime.OpenInBackground();
@@ -73,7 +73,7 @@ internal sealed class AppObjects(HhsPeer app) : INamedObjects
         }, Scope);
     }
 
-    [DynamicDependency(TabGroups.Constructors, typeof(GroupMachine))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(GroupMachine))]
     public UserGroups CreateGroups()
     {
         app.Lifetime.OpenInBackground();

@@ -241,7 +241,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// The class <typeparamref name="T"/> declares those objects. Source: docs/reference/spaces.md.
     /// </summary>
     [RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
-    [DynamicDependency(TabGroups.Constructors, typeof(GroupMachine))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(GroupMachine))]
     public async Task<IReplicatedSpace<T>> SpaceAsync<T>(string name, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class
     {
         await Lifetime.OpenAsync(cancel);   // Reading the public key would otherwise block.
@@ -293,14 +293,14 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// Opens or creates the space with the given name. A space is a set of objects that a transaction can change together.
     /// A new space records this device as its creator.
     /// </summary>
-    [DynamicDependency(TabGroups.Constructors, typeof(GroupMachine))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(GroupMachine))]
     public Task<SpaceHandle> SpaceAsync(string name, CancellationToken cancel = default) =>
         OpenNamedAsync<SpaceHandle>(name, seed => NewSpace.Create(seed, PublicKey, null), isPrivate: false, cancel);
 
     /// <summary>Joins the object of an invitation, and returns when the object has arrived.</summary>
     /// <remarks>To get a typed handle, pass the id of the result to <see cref="FollowAsync{THandle}"/>.</remarks>
     /// <exception cref="HhsException">The invitation is invalid, or no longer admits new members.</exception>
-    [DynamicDependency(TabGroups.Constructors, typeof(GroupMachine))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(GroupMachine))]
     public Task<ObjectHandle> JoinAsync(string invitation, CancellationToken cancel = default) => Lifetime.Scope.RunAsync(async stop =>
     {
         var device = (await Lifetime.OpenForUserAsync(stop)).Device;
@@ -372,7 +372,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
 
     /// <summary>Opens or creates a typed space with options, such as permissions: <c>space => space with { Capabilities = ..., Requires = ... }</c>.</summary>
     [OverloadResolutionPriority(-1), RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
-    [DynamicDependency(TabGroups.Constructors, typeof(GroupMachine))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(GroupMachine))]
     public async Task<IReplicatedSpace<T>> SpaceAsync<T>(
         string name, Func<SpaceOptions, SpaceOptions> options, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class
     {
@@ -387,7 +387,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
 
     /// <summary>Opens or creates a space with options, such as permissions: <c>space => space with { Capabilities = ..., Requires = ... }</c>.</summary>
     [OverloadResolutionPriority(-1)]
-    [DynamicDependency(TabGroups.Constructors, typeof(GroupMachine))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(GroupMachine))]
     public Task<SpaceHandle> SpaceAsync(string name, Func<SpaceOptions, SpaceOptions> options, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -442,7 +442,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// <param name="isPrivate">Whether the object is end-to-end encrypted, so that only its members can read it.</param>
     /// <param name="cancel">Cancels the wait for the store.</param>
     /// <exception cref="HhsException">The payload is invalid, or its type is unknown or cannot be private.</exception>
-    [DynamicDependency(TabGroups.Constructors, typeof(GroupMachine))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(GroupMachine))]
     public async Task<ObjectHandle> CreateAsync(Literal.Map createPayload, bool isPrivate = false, CancellationToken cancel = default)
     {
         string type = ArgumentChecks.NotNull(createPayload).Text("type") ?? "";
@@ -470,7 +470,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     }, cancel);
 
     /// <summary>Returns the untyped handle of an object. If the object is not stored yet, it is requested from peers from now on.</summary>
-    [DynamicDependency(TabGroups.Constructors, typeof(GroupMachine))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(GroupMachine))]
     public Task<ObjectHandle> FollowAsync(ContentHash id, CancellationToken cancel = default) => Lifetime.Scope.RunAsync(
         async stop => Lifetime.Scope.ForApp(await (await Lifetime.OpenForUserAsync(stop)).FollowAsync(id).ConfigureAwait(false)), cancel);
 

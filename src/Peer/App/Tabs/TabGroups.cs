@@ -12,7 +12,7 @@ internal sealed class TabGroups
     private readonly ConcurrentDictionary<ContentHash, ShownStates> _shown = [];
 
     /// <summary>Makes a group's machine by reflection, so that an app which cannot get a group does not download that code.</summary>
-    /// <remarks>Each call by which a group can enter the store keeps the machine's <see cref="Constructors"/>.</remarks>
+    /// <remarks>Each call by which a group can enter the store keeps the machine by a <see cref="DynamicDependencyAttribute"/>.</remarks>
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "The trimmer is meant to remove the machine.")]
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "The trimmer is meant to remove the machine.")]
     public IGroupMachine NewMachine(IGroupHost host)
@@ -27,8 +27,6 @@ internal sealed class TabGroups
     {
         foreach (var id in _shown.Keys.Where(id => !turn.Journal.Contains(id, id))) _shown.TryRemove(id, out _);
     }
-
-    public const DynamicallyAccessedMemberTypes Constructors = DynamicallyAccessedMemberTypes.PublicConstructors;
 
     // The trimmer would keep the type that a constant names.
     private static readonly string MachineName = $"{typeof(ShownStates).Namespace}.{nameof(GroupMachine)}";
