@@ -25,13 +25,13 @@ internal static class ReasonQuotes
     /// <summary>Returns true if a write has values that it expects of an item, in a <c>was</c> or a condition.</summary>
     public static bool HasQuotes(this OpenedWrite write) => OperationsOf(write).Any(HasQuotes) || FindEquals(write.Transaction["require"]) is not null;
 
-    /// <summary>Returns a reason if a write quotes a value that is gone.</summary>
+    /// <summary>Returns a reason if a transaction quotes a value that is gone.</summary>
     /// <remarks>It can still be live, because somebody else has written its new value, or because another alternative of its condition holds.</remarks>
-    public static SettledReason? FindStaleQuote(this OpenedWrite write, GroupItems before)
+    public static SettledReason? FindStaleQuote(this Literal.Map transaction, GroupItems before)
     {
-        if (EqualsIn(write.Transaction["require"]).Any(condition => QuotesOtherValue(condition, before))) return ConditionFails;
+        if (EqualsIn(transaction["require"]).Any(condition => QuotesOtherValue(condition, before))) return ConditionFails;
         Dictionary<string, ItemMap> changed = [];
-        foreach (var operation in OperationsOf(write))
+        foreach (var operation in MapsOf(transaction["ops"]))
         {
             var (map, payload) = (operation.Text("member")!, (Literal.Map)operation["payload"]!);
             var (items, key) = (changed.GetValueOrDefault(map) ?? before[map] ?? ItemMap.Empty, GroupPayloads.KeyOf(payload));

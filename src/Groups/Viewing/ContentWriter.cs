@@ -152,7 +152,7 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
             if (failed.Index < renewable.Require.Count) return null;
             account = renewable;
         }
-        else if (!ItemConflicts.IsConflict(reason))
+        else if (!NeedsPresentValues(transaction, reason))
         {
             return null;
         }
@@ -165,6 +165,10 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
         transaction = GroupConflicts.Overwriting(transaction, account, now.Settlement);
         return null;
     }
+
+    // A live write can still quote a value that is gone, which an erasure may be about to remove.
+    private bool NeedsPresentValues(Literal.Map transaction, SettledReason? reason) =>
+        ItemConflicts.IsConflict(reason ?? transaction.FindStaleQuote(view.Shown));
 
     private ObjectProtocol.Refused WhyNotResolvable(ContentHash id, ViewFrame now) => now.Settlement.Explain(id) switch
     {

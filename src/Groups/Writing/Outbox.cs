@@ -43,7 +43,7 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
         long now = environment.UtcNow().ToUnixTimeMilliseconds();
 
         // After a clock was ahead, a restored device repeats numbers. Its new increment must not pass for an equal one that has counted.
-        Unsent = AddWithNumber(transaction, Math.Max(known + 1, now), time: known > now + TimeSpan.MillisecondsPerSecond ? now : null);
+        Unsent = Create(transaction, Math.Max(known + 1, now), time: known > now + TimeSpan.MillisecondsPerSecond ? now : null);
         return Unsent.Value;
     }
 
@@ -55,12 +55,11 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
     }
 
     /// <summary>Adds a write with a given number. If the device has used a higher one already, the write goes to the review.</summary>
-    public ContentHash AddWithNumber(Literal.Map transaction, long number, long? time = null)
+    public ContentHash AddWithNumber(Literal.Map transaction, long number)
     {
-        var plain = PlainWrite.Create(own.Device!, logs.Group, number, JsonText.Write(transaction), time);
-        var write = new OpenedWrite(plain.IdIn(logs.Group), plain, transaction);
-        Restore(write);
-        return write.Id;
+        // Such a write is from before an upgrade, so its quotes are older than each check.
+        ForgetChecks();
+        return Create(transaction, number, time: null);
     }
 
     /// <summary>Takes back an own write that a peer has, unless it is here already, or was refused or undone.</summary>
@@ -113,39 +112,46 @@ internal sealed class Outbox(GroupLogs logs, OwnKeys own, Review review, IWriteO
         foreach (var write in _withNewSyntax.Select(id => _byId[id]).Order(Order).ToList()) GiveUp(write, RaiseUndone);
     }
 
-    /// <summary>Once when an erasure may have begun, and once after it, moves the unsent writes that may quote erased values to the review.</summary>
+    /// <summary>Once in each chapter, and once after an erasure, moves the unsent writes that quote a value which is gone to the review.</summary>
+    /// <remarks>An erasure keeps the chapter of its base. Any chapter may be that one, because the owner's device can go offline before its base.</remarks>
     /// <param name="items">The final items.</param>
     /// <param name="highestSent">Returns the highest number of a device that is encrypted into the present chapter.</param>
-    public void CheckAfterErasure(GroupItems items, Func<KeyId, long> highestSent)
+    public void CheckQuotes(GroupItems items, Func<KeyId, long> highestSent)
     {
         var roster = logs.Roster;
-        ContentHash[] seals = [.. new[] { roster.ForgottenAt, FindOwnersEnd() }.OfType<JudgedSeal>().Select(seal => seal.Id)];
-        if (Array.TrueForAll(seals, seal => logs.Diary.Has(Note.CheckedErasure, seal))) return;
         bool isErased = roster.ForgottenAt is { } erasure && !logs.Diary.Has(Note.CheckedErasure, erasure.Id);
-        foreach (var (earlier, _) in logs.Diary.All(Note.CheckedErasure)) logs.Diary.Remove(Note.CheckedErasure, earlier);
-        foreach (var seal in seals) logs.Diary.Put(Note.CheckedErasure, seal, default);
+        if (!isErased && logs.Diary.Has(Note.CheckedErasure, roster.Present.Id)) return;
+        ForgetChecks();
+        logs.Diary.Put(Note.CheckedErasure, roster.Present.Id, default);
+        if (roster.ForgottenAt is { } latest) logs.Diary.Put(Note.CheckedErasure, latest.Id, default);
         if (isErased) review.RemoveStaleQuotes(items);
+        if (!_byId.Values.Any(write => write.HasQuotes())) return;
         foreach (var write in _byId.Values.Order(Order).ToList())
         {
             var sealedNow = write with { SealedAt = roster.Present.HasTime ? environment.Seconds() : null };
             var (verdict, after) = items.Judge(write.Transaction, sealedNow.AuthorAt(roster, roster.Head.Number));
-            if (!write.HasQuotes() || write.Number <= highestSent(write.Device) || (verdict.Reason ?? write.FindStaleQuote(items)) is not { } reason)
+            if (write.Number <= highestSent(write.Device) || write.Transaction.FindStaleQuote(items) is not { } stale)
             {
                 items = after;
                 continue;
             }
+            var reason = verdict.Reason ?? stale;
             GiveUp(isErased ? write.WithoutQuotes() : write, isErased ? reason.WithoutQuotes() : reason);
-            logs.Diary.Compact();
+            if (isErased) logs.Diary.Compact();
         }
     }
 
-    // An erasure begins with such an end, and keeps the chapter of its base. The owner's device may go offline between the two.
-    private JudgedSeal? FindOwnersEnd()
+    private void ForgetChecks()
     {
-        var roster = logs.Roster;
-        var sinceBase = roster.Chapters.Skip(roster.ChapterAt(roster.Bases is [.., var newest] ? newest.Number : 0).Index + 1);
-        return sinceBase.Select(chapter => roster.Line[chapter.Start]).LastOrDefault(seal =>
-            seal.Kind == EntryKind.End && roster.FindReader(seal.Author)?.Kind == ReaderKind.Device && roster.PowerOf(seal.Author) == Right.Own);
+        foreach (var (seal, _) in logs.Diary.All(Note.CheckedErasure)) logs.Diary.Remove(Note.CheckedErasure, seal);
+    }
+
+    private ContentHash Create(Literal.Map transaction, long number, long? time)
+    {
+        var plain = PlainWrite.Create(own.Device!, logs.Group, number, JsonText.Write(transaction), time);
+        var write = new OpenedWrite(plain.IdIn(logs.Group), plain, transaction);
+        Restore(write);
+        return write.Id;
     }
 
     private void GiveUp(KeyId device, long numberMax, SettledReason reason)

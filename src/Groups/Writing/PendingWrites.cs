@@ -54,7 +54,7 @@ internal sealed class PendingWrites
     /// <summary>Encrypts the outbox into the present chapter, in order, as far as there is room.</summary>
     public void Send(FinalState current, byte[] key)
     {
-        _outbox.CheckAfterErasure(current.State.Items, HighestOf);
+        _outbox.CheckQuotes(current.State.Items, HighestOf);
         var chapter = _logs.Roster.Present.Id;
         foreach (var device in _outbox.Devices.Select(_own.Find).OfType<MemberSecret>().Select(secret => secret.Signing))
         {

@@ -97,7 +97,7 @@ internal sealed class Review(GroupLogs logs, IWriteObserver observer)
     /// <summary>Forgets the quotes of values that the items no longer have. Their writes may be older than an erasure, and a retry would send them.</summary>
     public void RemoveStaleQuotes(GroupItems items)
     {
-        var stale = Stored().Where(each => each.Write.FindStaleQuote(items) is not null).Select(each => each.Write.Id).ToHashSet();
+        var stale = Stored().Where(each => each.Write.Transaction.FindStaleQuote(items) is not null).Select(each => each.Write.Id).ToHashSet();
         if (stale.Count == 0) return;
         RemoveQuotes(write => stale.Contains(write.Id));
         logs.Diary.Compact();

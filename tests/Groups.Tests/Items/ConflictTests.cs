@@ -177,6 +177,48 @@ public sealed class ConflictTests
         Assert.Equal(-1, Assert.Single(bob.Replica.Parts.Logs.Diary.All(Note.ReviewItem)).Value.Span.IndexOf("secret"u8));
     }
 
+    [Fact]
+    public void No_quote_outlasts_an_interrupted_erasure_that_begins_in_the_empty_chapter_after_a_removal()
+    {
+        var network = TestNetwork.Started();
+        var (ann, bob, cat) = (network.Ann, network.Join("bob1"), network.Join("cat1"));
+        ann.Take("a", note: "secret");
+        network.Settle();
+        network.Disconnect(bob);
+        var write = bob.Write([], GroupPayloads.Update("a", Literal.Map.Of(("note", ""))).With("was", Literal.Map.Of(("note", "secret"))));
+        ann.Free("a");
+        network.Settle();
+        TestNetwork.RequireDone(ann.Remove(cat));
+
+        var call = ann.Actions.Forget();
+        ann.Advance();
+        network.Disconnect(ann);
+        network.Sync(network.Relay, bob);
+        network.Sync(network.Relay, ann);
+
+        TestNetwork.RequireDone(call);
+        Assert.Empty(ann.Replica.History());
+        Assert.Equal<ContentHash>([write], bob.Review.Keys);
+    }
+
+    [Fact]
+    public void A_write_from_before_an_upgrade_is_not_sent_if_it_quotes_an_erased_value()
+    {
+        var network = TestNetwork.Started(format: 1);
+        var (ann, bob) = (network.Ann, network.Join("bob1"));
+        ann.Take("a", note: "secret");
+        ann.Free("a");
+        TestNetwork.RequireDone(ann.Do(actions => actions.Forget()));
+
+        var condition = SpacePayloads.Condition("Seats", "equals", Literal.Map.Of(("a/note", "secret")));
+        bob.Replica.Parts.Outbox.AddWithNumber(SpacePayloads.Transact([condition], [("Seats", GroupPayloads.Delete("a"))], isReviewed: true), number: 1);
+        bob.Advance();
+        network.Settle();
+
+        Assert.Empty(ann.Replica.History());
+        Assert.Single(bob.Review);
+    }
+
     private static Literal.Map Claim(TestNode device) =>
         GroupPayloads.Put("a", Literal.Map.Of(("by", $"{device.Person!.Id}"), ("note", ""))).With("was", Literal.Map.Empty);
 

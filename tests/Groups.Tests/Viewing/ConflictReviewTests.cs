@@ -33,6 +33,18 @@ public sealed class ConflictReviewTests
     }
 
     [Fact]
+    public void A_retry_quotes_no_replaced_value_if_the_item_has_the_written_one_by_now()
+    {
+        var write = LoseAgainstBob(format: 2);
+        _group.Seal(Shop.Put("pen", 2));
+
+        _group.Write(SpacePayloads.Resolve(write, isRetried: true));
+
+        var retry = (Literal.Map)((Literal.Array)Assert.Single(_group.Pending).Transaction["ops"]!).Items[0];
+        Assert.Equal(Literal.Map.Of(("n", 2)), ((Literal.Map)retry["payload"]!)["was"]);
+    }
+
+    [Fact]
     public void In_format_1_a_condition_keeps_the_other_value()
     {
         LoseAgainstBob(format: 1);
