@@ -9,6 +9,9 @@ namespace Hhs.Groups;
 /// <param name="Changes">The changes, the newest first.</param>
 internal sealed record FeedRevert(FeedChange[] Changes) : GroupMessages.Command, IConcurrentCommand
 {
+    /// <summary>True if this device takes back its own writes, which no other does at the same time.</summary>
+    public bool IsUndo { get; init; }
+
     /// <inheritdoc/>
     public Reject? Plan(ReplicatedObject target, DagVersion now, List<IObjectCommand> operations, List<ContentHash> unseenEntries)
     {
@@ -17,7 +20,7 @@ internal sealed record FeedRevert(FeedChange[] Changes) : GroupMessages.Command,
 
         Reject? PlanPart(IGrouping<FeedItem, FeedChange>[] items)
         {
-            var draft = new RevertDraft(new(group.Space.Settle(now), [], isReviewed: true), ids);
+            var draft = new RevertDraft(new(group.Space.Settle(now), [], isReviewed: true), ids, IsUndo);
             foreach (var change in items.SelectMany(changes => changes))
             {
                 if (!draft.TryAdd(change)) return ChangedSince(change);

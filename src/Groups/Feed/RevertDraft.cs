@@ -3,7 +3,7 @@ using Hhs.Replicas;
 namespace Hhs.Groups;
 
 /// <summary>Builds the operations that take changes back. They overwrite no later change. Source: docs/peer-to-peer/feed.md#take-a-write-back.</summary>
-internal sealed class RevertDraft(TransactionDraft draft, TextIds ids)
+internal sealed class RevertDraft(TransactionDraft draft, TextIds ids, bool isUndo)
 {
     private bool _hasOperations;
 
@@ -37,9 +37,16 @@ internal sealed class RevertDraft(TransactionDraft draft, TextIds ids)
             else if (Equals(present[name], after[name]) && !IsRestoredByIds(change, edited)) restored.Add(new(name, before[name] ?? ItemMap.Null));
             else if (edited is null || !TryReverseTyping(change, edited)) return false;
         }
-        if (amounts.Count > 0) Add(change.Map, GroupPayloads.Increment(change.Key, Literal.Map.FromPairs([.. amounts])));
+        if (amounts.Count > 0) Increment(change, Literal.Map.FromPairs([.. amounts]));
         if (restored.Count > 0) Add(change.Map, GroupPayloads.Update(change.Key, Literal.Map.FromPairs([.. restored])));
         return true;
+    }
+
+    // Two members may revert one write at once. Only the number that both have seen keeps the second from subtracting again.
+    private void Increment(FeedChange change, Literal.Map amounts)
+    {
+        if (!isUndo) draft.RequireSameCounters(change.Map, change.Key, amounts, counters: amounts);
+        Add(change.Map, GroupPayloads.Increment(change.Key, amounts));
     }
 
     // Returns null unless the increments explain the whole change. A writer starts a missing number at 0, which others' increments rely on.

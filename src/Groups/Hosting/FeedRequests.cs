@@ -15,7 +15,7 @@ internal sealed class FeedRequests : IGroupRequests
     {
         (_context, _reader) = (context, new(context.Replica.Parts));
         _undos = new(context.Replica.Parts, context.View, _reader);
-        context.View.FindUndo = writes => _undos.Find(writes) is { } changes ? new FeedRevert(changes) : null;
+        context.View.FindUndo = writes => _undos.Find(writes) is { } changes ? new FeedRevert(changes) { IsUndo = true } : null;
     }
 
     public bool TryHandle(object request, object caller)

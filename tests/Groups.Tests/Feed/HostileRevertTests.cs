@@ -78,6 +78,23 @@ public sealed class HostileRevertTests
         Assert.Null(NotesAfterRevert(Typed(), after, After(after, Edit(RevertIdOfNot, [new(0, "    ")]))));
     }
 
+    [Theory]
+    [InlineData(false, 7), InlineData(true, 3)]
+    public void Two_members_revert_an_increment_once_but_each_undoes_her_own(bool isUndo, int votes)
+    {
+        var before = With([Literal.Map.Of(("votes", 7))]);
+        var (after, order) = (After(before, Increment(4)), new List<GroupWrite>());
+        var revert = new FeedRevert(FeedChange.AllOf(Transact(Increment(4)), before, after));
+        Typist ann = new("ann", after, order, new Random(1)), bob = new("bob", after, order, new Random(2));
+
+        Assert.All([ann, bob], member => Assert.NotNull(member.Write(isUndo ? revert with { IsUndo = true } : revert)));
+        ann.Sync();
+        bob.Sync();
+
+        Assert.Equal(Literal.Map.Of(("votes", votes)), bob.View.Final[Map]!["0"]);
+        Assert.Equal(isUndo ? 0 : 1, bob.Review.Length);
+    }
+
     // Returns null if the revert is refused.
     private static string? NotesAfterRevert(GroupItems before, GroupItems after, GroupItems present)
     {

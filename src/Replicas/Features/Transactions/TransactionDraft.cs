@@ -183,8 +183,8 @@ internal sealed class TransactionDraft(Settlement now, IReadOnlyList<Literal> re
         IEnumerable<KeyValuePair<string, Literal>> ValuesOf(Literal.Map item) => Names().Select(name => KeyValuePair.Create(name, item[name] ?? ItemMap.Null));
     }
 
-    // Without this condition, setting a counter would erase concurrent additions.
-    private void RequireSameCounters(string map, string key, Literal.Map written, Literal.Map counters)
+    /// <summary>Requires the present values of the written counters. Setting one would otherwise erase concurrent additions.</summary>
+    public void RequireSameCounters(string map, string key, Literal.Map written, Literal.Map counters)
     {
         if (counters.Count == 0 || ItemsBefore(map)[key] is not { } item) return;
         var seen = counters.Entries.ToArray().Where(each => written.Has(each.Key))
