@@ -11,6 +11,7 @@ internal static class NumberKey
     /// <summary>Appends the key. Returns false and appends nothing if the text is not a number.</summary>
     public static bool TryAdd(ReadOnlySpan<byte> text, SortKey key)
     {
+        if (TryAddWhole(text, key)) return true;
         if (text.SequenceEqual("NaN"u8))
         {
             key.Add(SortKey.Kind.NotANumber);
@@ -34,6 +35,20 @@ internal static class NumberKey
         return true;
     }
 
+    // Most numbers are whole and positive. A browser compiles these loops, but interprets the searches that the others need.
+    private static bool TryAddWhole(ReadOnlySpan<byte> text, SortKey key)
+    {
+        int end = 0;
+        for (int at = 0; at < text.Length; at++)
+        {
+            if (text[at] is < (byte)'0' or > (byte)'9') return false;
+            if (text[at] != '0') end = at + 1;
+        }
+        if (end == 0 || text[0] == '0') return false;
+        Add(isNegative: false, text.Length, text[..end], key);
+        return true;
+    }
+
     private static bool TrySplitExponent(ref ReadOnlySpan<byte> text, out short exponent)
     {
         exponent = 0;
@@ -46,13 +61,15 @@ internal static class NumberKey
 
     private static void Add(bool isNegative, int point, ReadOnlySpan<byte> digits, SortKey key)
     {
-        key.Add(SortKey.Kind.Number);
-        key.Reserve(1)[0] = digits.IsEmpty ? Zero : isNegative ? Negative : Positive;
+        var head = key.Reserve(2);
+        head[0] = (byte)SortKey.Kind.Number;
+        head[1] = digits.IsEmpty ? Zero : isNegative ? Negative : Positive;
         if (digits.IsEmpty) return;
         int start = key.Length;
-        BinaryPrimitives.WriteInt32BigEndian(key.Reserve(sizeof(int)), point ^ int.MinValue);
-        key.Add(digits);
-        key.Reserve(1)[0] = 0;   // The end sorts before any further digit.
+        var rest = key.Reserve(sizeof(int) + digits.Length + 1);
+        BinaryPrimitives.WriteInt32BigEndian(rest, point ^ int.MinValue);
+        for (int at = 0; at < digits.Length; at++) rest[sizeof(int) + at] = digits[at];
+        rest[^1] = 0;   // The end sorts before any further digit.
         if (isNegative) key.Invert(start);
     }
 

@@ -22,10 +22,7 @@ internal sealed class MapIndexes(IItemTexts items)
     public IndexSearch Search(ItemQuery query)
     {
         var search = new IndexSearch(query);
-        var index = Take(search.Columns);
-        index.Refresh(items.TextOf);
-        _indexes.Add(index);
-        search.Run(index);
+        search.Run(IndexOfFew(search) ?? Refreshed(search.Columns));
         return search;
     }
 
@@ -74,6 +71,25 @@ internal sealed class MapIndexes(IItemTexts items)
 
     private int UpdateLimit => FewItems + (items.KeyCount / 4);
 
+    private ItemIndex Refreshed(ItemOrder[] columns)
+    {
+        var index = Take(columns);
+        index.Refresh(items.TextOf);
+        _indexes.Add(index);
+        return index;
+    }
+
+    // A large map needs no further index to sort a few items that an existing one finds, such as the replies to a post.
+    private ItemIndex? IndexOfFew(IndexSearch search)
+    {
+        if (items.KeyCount < LargeMapItems || _indexes.Exists(index => index.HasColumns(search.Columns))) return null;
+        if (Built.FirstOrDefault(search.IsNarrowedBy) is not { } other) return null;
+        if (search.CandidatesIn(Refreshed(other.Columns), CandidatesMax) is not { } candidates) return null;
+        var few = new ItemIndex(search.Columns, candidates);
+        few.Refresh(items.TextOf);
+        return few;
+    }
+
     // The index leaves the list while the caller works on it. If that work fails halfway, the broken index is then never used again.
     private ItemIndex Take(ItemOrder[] columns)
     {
@@ -89,4 +105,5 @@ internal sealed class MapIndexes(IItemTexts items)
 
     private const int IndexesMax = 8;
     private const int FewItems = 256;
+    private const int LargeMapItems = 1_024, CandidatesMax = 64;
 }

@@ -55,19 +55,40 @@ internal sealed class IndexSearch
 
     private bool IsMerged => _list is not null || !IsInOrder;
 
+    /// <summary>Returns true if another index begins with the properties that the query compares with one value each.</summary>
+    public bool IsNarrowedBy(ItemIndex other) => _list is null && _equal.Count > 0 && other.BeginsWith(Columns.AsSpan(0, _equal.Count));
+
+    /// <summary>Returns the items that such an index does not rule out, or null if they are more than <paramref name="countMax"/>.</summary>
+    public Queue<(string Key, byte[] Text)>? CandidatesIn(ItemIndex other, int countMax)
+    {
+        if (other.Undecided.Count > countMax) return null;
+        Queue<(string, byte[])> items = [];
+        foreach (var (key, text) in other.Undecided) items.Enqueue((key, text!));
+        byte[] equal = PrefixFor(listed: []);
+        var rows = other.Rows;
+        for (long position = rows.Seek(equal, isPast: false), end = rows.Seek(equal, isPast: true); position < end; position = rows.Next(position))
+        {
+            if (items.Count == countMax) return null;
+            items.Enqueue((rows[position].Key, rows[position].Text));
+        }
+        return items;
+    }
+
     public void Run(ItemIndex index)
     {
         if (_query.Take == 0) return;
         foreach (var (key, text) in index.Undecided)
             if (ItemCondition.AllHold(_query.Where, text!, _scratch) != false) Undecided.Add(new([], key, text!));
-        foreach (byte[] listed in _list?.Values ?? [[]])
-        {
-            _scratch.Clear();
-            foreach (var condition in _equal) _scratch.Add(condition == _list ? listed : condition.Values[0]);
-            Scan(index.Rows, _scratch.Bytes.ToArray());
-        }
+        foreach (byte[] listed in _list?.Values ?? [[]]) Scan(index.Rows, PrefixFor(listed));
         if (IsMerged) SortAndTrim();
         Found.RemoveRange(0, Math.Min(_query.Skip, Found.Count));
+    }
+
+    private byte[] PrefixFor(byte[] listed)
+    {
+        _scratch.Clear();
+        foreach (var condition in _equal) _scratch.Add(condition == _list ? listed : condition.Values[0]);
+        return _scratch.Bytes.ToArray();
     }
 
     private void Scan(SortedRows rows, byte[] equal)

@@ -55,9 +55,11 @@ internal sealed class ItemIndex
     /// <summary>Returns this machine's time zone if the order of some columns can depend on it.</summary>
     public static TimeZoneInfo? ZoneOf(ItemOrder[] columns) => Array.Exists(columns, column => column.Field.ReadsTimes) ? TimeZoneInfo.Local : null;
 
-    public bool HasColumns(ItemOrder[] columns)
+    public bool HasColumns(ItemOrder[] columns) => columns.Length == Columns.Length && BeginsWith(columns);
+
+    public bool BeginsWith(ReadOnlySpan<ItemOrder> columns)
     {
-        if (columns.Length != Columns.Length) return false;
+        if (columns.Length > Columns.Length) return false;
         for (int i = 0; i < columns.Length; i++)
             if (columns[i].Field.Id != Columns[i].Field.Id || columns[i].IsDescending != Columns[i].IsDescending) return false;
         return true;

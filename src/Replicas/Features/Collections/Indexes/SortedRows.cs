@@ -42,7 +42,7 @@ internal sealed class SortedRows
 
     public SortedRows(List<IndexRow> rows)
     {
-        rows.Sort(IndexRow.Compare);
+        RowSorter.Sort(rows);
         for (int at = 0; at < rows.Count; at += BlockRowsMax / 2) _blocks.Add(new(rows.GetRange(at, Math.Min(BlockRowsMax / 2, rows.Count - at))!));
     }
 

@@ -89,6 +89,27 @@ public sealed class ItemIndexTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_large_map_sorts_a_few_items_that_an_index_finds_without_a_further_index()
+    {
+        var record = await (await (await StartAsync()).MapAsync<string>("posts")).RecordAsync();
+        var posts = Enumerable.Range(0, 1_100).Select(at => ($"{at}/", (Literal)Literal.Map.Of(("at", at), ("to", at < 3 ? "few" : "many"))));
+        foreach (var batch in posts.Chunk(64)) await record.SetAsync(batch);
+        Assert.Equal(("1099 1098 1097", 1), await FindAsync("many", isDescending: true));
+
+        await record.SetAsync(("1/to", "many"), ("7/to", "few"));
+
+        Assert.Equal(("0 2 7", 1), await FindAsync("few", isDescending: false));
+        Assert.Equal(("1 3 4", 2), await FindAsync("many", isDescending: false));
+
+        async Task<(string Keys, int Indexes)> FindAsync(string to, bool isDescending)
+        {
+            var query = new ItemQuery([ItemCondition.Of(new(["to"]), ItemTest.Equal, to)], [new(new(["at"]), isDescending)], Take: 3);
+            var found = await record.Object.AskAsync<FoundItems>(new QueryMessages.Find(query));
+            return (string.Join(' ', found.Items.Select(item => item.Key)), await record.Object.AskAsync<int>(new IndexCount()));
+        }
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_live_query_is_not_notified_of_changes_to_items_that_do_not_match_its_conditions()
     {
         var record = await (await (await StartAsync()).MapAsync<string>("todos")).RecordAsync();
@@ -118,6 +139,18 @@ public sealed class ItemIndexTests : TwoNodes
         ];
         foreach (var (less, greater) in ascending.SelectMany(values => values.Zip(values.Skip(1))))
             Assert.True(TypedValues.OperandOf(less, new()).AsSpan().SequenceCompareTo(TypedValues.OperandOf(greater, new())) < 0, $"{less} < {greater}");
+    }
+
+    [Fact]
+    public void Rows_are_sorted_by_all_their_bytes_and_then_by_key()
+    {
+        var random = new Random(1);
+        List<IndexRow> rows = [.. Enumerable.Range(0, 1_001).Select(key => new IndexRow(random.GetItems<byte>([0, 0, 0, 0, 255], key % 20), $"{key}", []))];
+        var expected = rows.Order(Comparer<IndexRow>.Create(IndexRow.Compare)).ToList();
+
+        RowSorter.Sort(rows);
+
+        Assert.Equal(expected, rows);
     }
 
     [Fact]
