@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Runtime.InteropServices;
 using Hhs.Actors.Journal;
+using Hhs.Replicas;
 
 namespace Hhs.Loop;
 
@@ -51,9 +52,9 @@ internal static class BlockCodec
         block.Position = HeaderBytes;
         block.Write(hashes.Written);
         block.Write(payloadHashes.Written);
-        Compress(links.Written, block, compressionLevel);
+        Compress(links.Written, block, compressionLevel, ZLibCompressionStrategy.Default);
         var header = new BlockHeader(prevBytes, links.Length, (int)block.Position, payloads.Length);
-        Compress(payloads.Written, block, compressionLevel);
+        Compress(payloads.Written, block, compressionLevel, StrategyFor(entries, payloadBytes));
         byte[] bytes = block.ToArray();
         MemoryMarshal.Write(bytes, in header);
         return bytes;
@@ -96,9 +97,15 @@ internal static class BlockCodec
         return entries;
     }
 
-    private static void Compress(ReadOnlySpan<byte> bytes, Stream to, int level)
+    // A group's long records are ciphertext in Base64. A search for repetitions would find none, and takes most of the time.
+    private static ZLibCompressionStrategy StrategyFor(ReadOnlySpan<LogEntry> entries, int payloadBytes) =>
+        payloadBytes / entries.Length >= LongRecordBytes && GroupLog.IsRecord(entries[^1].Payload.Span)
+            ? ZLibCompressionStrategy.HuffmanOnly
+            : ZLibCompressionStrategy.Default;
+
+    private static void Compress(ReadOnlySpan<byte> bytes, Stream to, int level, ZLibCompressionStrategy strategy)
     {
-        using var deflate = new DeflateStream(to, new ZLibCompressionOptions { CompressionLevel = level }, leaveOpen: true);
+        using var deflate = new DeflateStream(to, new ZLibCompressionOptions { CompressionLevel = level, CompressionStrategy = strategy }, leaveOpen: true);
         deflate.Write(bytes);
     }
 
@@ -112,4 +119,5 @@ internal static class BlockCodec
     private readonly record struct BlockHeader(int PrevBytes, int LinksBytes, int PayloadsStart, int PayloadsBytes);
 
     private const int HeaderBytes = 4 * sizeof(int);
+    private const int LongRecordBytes = 64 << 10;
 }

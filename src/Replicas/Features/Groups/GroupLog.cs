@@ -36,6 +36,9 @@ internal sealed class GroupLog
 
     public bool HasUnstored => _unstored.Count > 0;
 
+    /// <summary>Returns true if a payload has the form of a record.</summary>
+    public static bool IsRecord(ReadOnlySpan<byte> json) => json.StartsWith(Opening);
+
     public void Append(ReadOnlySpan<byte> record)
     {
         byte[] json = new byte[Opening.Length + Base64.GetMaxEncodedToUtf8Length(record.Length) + Closing.Length];
