@@ -45,7 +45,7 @@ internal sealed class SeenAttachments(GroupLogs logs, GroupReader reader, Outbox
     }
 
     private static IEnumerable<ContentHash> In(GroupItems items) =>
-        items.Stored.SelectMany(map => map.Items.ToSorted()).SelectMany(item => In(item.Text));
+        items.Stored.SelectMany(map => map.Items.Containing(ReferenceMarkers.MayContainReference)).SelectMany(item => In(item.Text));
 
     private static readonly byte[] Deleted = [1];
 }

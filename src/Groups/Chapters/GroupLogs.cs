@@ -9,7 +9,7 @@ internal sealed class GroupLogs
     private readonly List<ChapterLog> _grown = [];
     private readonly long _recordsAtStart;
     private ContentHash _requestsCheckedAt, _flushedAt;
-    private long _blocks;
+    private long _blocks, _grownBytes;
 
     public GroupLogs(IGroupStore store, RosterLog roster, Diary diary, Func<long> seconds)
     {
@@ -106,6 +106,7 @@ internal sealed class GroupLogs
         if (!block.IsSigned) return BadSignature;
         log.Append(block, Roster);
         if (_grown.LastOrDefault() != log) _grown.Add(log);
+        _grownBytes += block.Bytes.Length;
         _blocks++;
         if (chapter.End is null) Entries.OnSealed(block);
         foreach (var entry in block.Entries.Where(entry => entry.Body is ChapterEntry.Welcome)) Welcomed?.Invoke(entry);
@@ -134,14 +135,19 @@ internal sealed class GroupLogs
     }
 
     /// <summary>Ends a step: hands the notes to the store, and frees the parsed blocks.</summary>
-    public void Flush()
+    /// <param name="awaitsBase">True if the device will read the blocks once it has a base. A few then stay, so that they are parsed only once.</param>
+    public void Flush(bool awaitsBase = false)
     {
         // After a decision, a start may no longer read the blocks that have made the notes obsolete.
         Diary.Flush(mayDefer: _flushedAt == Roster.Head.Id);
         _flushedAt = Roster.Head.Id;
+        if (awaitsBase && _grownBytes <= KeptBytesMax) return;
         _grown.ForEach(log => log.ForgetNewBlocks());
         _grown.Clear();
+        _grownBytes = 0;
     }
 
     public static readonly Reject BadSignature = new(RejectCode.BadSignature, "an entry of the group has a false signature");
+
+    private const int KeptBytesMax = 1 << 20;
 }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 
@@ -7,34 +6,35 @@ namespace Hhs.Groups;
 /// <summary>Writes the binary fields of entries, messages and stored records. Numbers are big-endian. <see cref="FieldReader"/> reads them.</summary>
 internal sealed class FieldWriter
 {
-    private readonly ArrayBufferWriter<byte> _bytes = new();
+    private byte[] _bytes = new byte[256];
 
-    public int Length => _bytes.WrittenCount;
+    public int Length { get; private set; }
 
-    public ReadOnlySpan<byte> Written => _bytes.WrittenSpan;
+    public ReadOnlySpan<byte> Written => new(_bytes, 0, Length);
 
-    public FieldWriter Byte(int value) => Fixed([(byte)value]);
+    public FieldWriter Byte(int value)
+    {
+        Take(1)[0] = (byte)value;
+        return this;
+    }
 
     public FieldWriter Flag(bool value) => Byte(value ? 1 : 0);
 
     public FieldWriter Int(int value)
     {
-        BinaryPrimitives.WriteInt32BigEndian(_bytes.GetSpan(sizeof(int)), value);
-        _bytes.Advance(sizeof(int));
+        BinaryPrimitives.WriteInt32BigEndian(Take(sizeof(int)), value);
         return this;
     }
 
     public FieldWriter Long(long value)
     {
-        BinaryPrimitives.WriteInt64BigEndian(_bytes.GetSpan(sizeof(long)), value);
-        _bytes.Advance(sizeof(long));
+        BinaryPrimitives.WriteInt64BigEndian(Take(sizeof(long)), value);
         return this;
     }
 
     public FieldWriter Hash(ContentHash hash)
     {
-        hash.CopyTo(_bytes.GetSpan(ContentHash.SizeBytes));
-        _bytes.Advance(ContentHash.SizeBytes);
+        hash.CopyTo(Take(ContentHash.SizeBytes));
         return this;
     }
 
@@ -45,9 +45,15 @@ internal sealed class FieldWriter
     /// <summary>Writes bytes whose length the reader knows.</summary>
     public FieldWriter Fixed(ReadOnlySpan<byte> bytes)
     {
-        // Without room for a signature after it, a large field would be copied again into a buffer of twice its size.
-        bytes.CopyTo(_bytes.GetSpan(bytes.Length + SignatureCheck.Bytes));
-        _bytes.Advance(bytes.Length);
+        bytes.CopyTo(Take(bytes.Length));
+        return this;
+    }
+
+    /// <summary>Writes a short ASCII text without its length.</summary>
+    public FieldWriter Ascii(string text)
+    {
+        var to = Take(text.Length);
+        for (int at = 0; at < text.Length; at++) to[at] = (byte)text[at];
         return this;
     }
 
@@ -64,5 +70,13 @@ internal sealed class FieldWriter
         return this;
     }
 
-    public byte[] ToArray() => _bytes.WrittenSpan.ToArray();
+    public byte[] ToArray() => Written.ToArray();
+
+    private Span<byte> Take(int count)
+    {
+        // Without room for a signature after it, a large field would be copied again into a buffer of twice its size.
+        if (count > _bytes.Length - Length) Array.Resize(ref _bytes, Math.Max(2 * _bytes.Length, Length + count + SignatureCheck.Bytes));
+        Length += count;
+        return new(_bytes, Length - count, count);
+    }
 }

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
 
 namespace Hhs.Groups;
 
@@ -7,7 +6,7 @@ namespace Hhs.Groups;
 internal static class GroupCrypto
 {
     /// <summary>Starts the input of a hash, a derivation or a signature with its label.</summary>
-    public static FieldWriter Labelled(string label) => new FieldWriter().Fixed(Encoding.ASCII.GetBytes($"hhs-actors/group/1/{label}\0"));
+    public static FieldWriter Labelled(string label) => new FieldWriter().Fixed("hhs-actors/group/1/"u8).Ascii(label).Byte(0);
 
     public static ContentHash ToHash(this FieldWriter input) => ContentHash.Of(input.Written);
 

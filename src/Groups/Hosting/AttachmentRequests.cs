@@ -124,7 +124,7 @@ internal sealed class AttachmentRequests : IGroupRequests
     }
 
     private static bool MayHaveReferences(GroupItems items) =>
-        items.Maps.SelectMany(map => items[map.Name]!.ToSorted()).Any(item => ReferenceMarkers.MayContainReference(item.Text));
+        items.Maps.Any(map => items[map.Name]!.Containing(ReferenceMarkers.MayContainReference).Any());
 
     private static readonly NamingMessages.GetNamed Everything = new(null, [], InFull: false);
 }

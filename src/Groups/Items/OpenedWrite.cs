@@ -41,7 +41,7 @@ internal sealed record OpenedWrite(ContentHash Id, PlainWrite Plain, Literal.Map
         return new(Id, Device, Number, Transaction, author?.Person ?? (roster.FindReader(Device)?.Person ?? Device).ToString(), author, isOwn)
         {
             // Another device may have spelled its JSON differently.
-            HasNoAttachments = isOwn && !ReferenceMarkers.MayContainReference(Plain.Json.Span),
+            HasNoAttachments = !(isOwn ? ReferenceMarkers.MayContainReference(Plain.Json.Span) : ReferenceMarkers.MaySpellReference(Plain.Json.Span)),
         };
     }
 }

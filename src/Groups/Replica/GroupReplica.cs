@@ -134,7 +134,7 @@ internal sealed class GroupReplica : IOutbox
         Parts.AttachmentEraser.Advance();
         AdvanceSync();
         Parts.Push.Advance();
-        Parts.Logs.Flush();
+        Parts.Logs.Flush(awaitsBase: Parts.Reader.Final is null && Own.Device is not null);
     }
 
     public ContentHash Add(Literal.Map transaction) => Parts.Outbox.Add(transaction, HighestOwnNumber);

@@ -1,5 +1,7 @@
+using System.Text;
 using Hhs.Model;
 using Hhs.Model.Hashing;
+using Hhs.Replicas;
 using static Hhs.Groups.GroupMessage;
 
 namespace Hhs.Groups.Tests.Forgetting;
@@ -37,6 +39,13 @@ public sealed class NamedAttachmentTests
 
         Assert.Equal(isDeleted, _keeper.Deleted.Contains(file));
     }
+
+    [Theory]
+    [InlineData("""{ "attachment" : "x" }""", true)]
+    [InlineData("""{"\u0061ttachment":"x"}""", true)]
+    [InlineData("""{"text":"a\nb"}""", false)]
+    public void No_spelling_of_a_write_hides_its_attachment(string json, bool isSearched) =>
+        Assert.Equal(isSearched, ReferenceMarkers.MaySpellReference(Encoding.UTF8.GetBytes(json)));
 
     [Fact]
     public void Made_up_attachments_do_not_crowd_a_real_one_out_of_an_owners_erasure()

@@ -58,6 +58,11 @@ internal sealed class ItemMap : MemberState
         return all;
     }
 
+    /// <summary>Returns the items whose texts contain something, in no order. It makes no object for a saved item unless one of them matches.</summary>
+    /// <param name="isIn">Returns true if a text has the sought bytes anywhere.</param>
+    public IEnumerable<GroupItem> Containing(Func<ReadOnlySpan<byte>, bool> isIn) =>
+        (isIn(Saved.Texts) ? ToSorted() : _changes.Values.OfType<GroupItem>()).Where(item => isIn(item.Text));
+
     /// <summary>Applies an index of the last snapshot to this version. Returns null if the snapshot has no index with that id.</summary>
     public SavedIndex? FindIndex(string id)
     {

@@ -11,6 +11,9 @@ internal sealed class ItemTable(PackedItems items, int[] masks, int[] counts, Or
 
     public GroupItem this[int row] => items[row];
 
+    /// <summary>The texts of all versions' items, concatenated.</summary>
+    public ReadOnlySpan<byte> Texts => items.Texts;
+
     /// <summary>The saved indexes, from the most to the least recently used.</summary>
     public IEnumerable<SortedItems> Indexes => indexes.Select(index => new SortedItems(index.Key, index.Value.Select(row => items[row])));
 

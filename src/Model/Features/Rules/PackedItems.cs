@@ -13,6 +13,9 @@ internal sealed class PackedItems(string keys, int[] keyStarts, byte[] texts, in
 
     public ReadOnlySpan<char> KeyOf(int row) => keys.AsSpan(keyStarts[row], keyStarts[row + 1] - keyStarts[row]);
 
+    /// <summary>All texts, concatenated.</summary>
+    public ReadOnlySpan<byte> Texts => texts;
+
     /// <summary>Packs items, and drops their parsed forms.</summary>
     public static PackedItems Of(GroupItem[] items)
     {

@@ -12,6 +12,9 @@ internal static class ReferenceMarkers
     /// <summary>Returns whether a payload's stored JSON text may contain an attachment reference.</summary>
     public static bool MayContainReference(ReadOnlySpan<byte> json) => json.IndexOf("\"attachment\":\""u8) >= 0;
 
+    /// <summary>Works like <see cref="MayContainReference"/> for JSON in any spelling. Only an escape by number can hide a letter.</summary>
+    public static bool MaySpellReference(ReadOnlySpan<byte> json) => json.IndexOf("attachment"u8) >= 0 || json.IndexOf("\\u"u8) >= 0;
+
     public static bool Has(IJournal journal, ContentHash id) => journal.TryGetSetting(StoreKeys.AttachmentsIn + id, out _);
 
     public static void Set(IJournal journal, ContentHash id)
