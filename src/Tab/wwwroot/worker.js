@@ -428,4 +428,4 @@ const LoginTroubles = {
 const IndexedDbFiles = ['indexeddb.js', 'indexeddb-database.js', 'indexeddb-file.js', 'indexeddb-quota.js', 'indexeddb-store.js'];
 const ResultsInfix = '.results@';   // as in stored-results.js. No encoded name of a store has an @
 const LookMs = 2000, RefreshMs = 5000, TokenMs = 3000, RedirectedDialMs = 300_000;
-const RuntimeBytes = 8_000_000;   // a little more than there are
+const RuntimeBytes = 7_500_000;   // a little more than there are
