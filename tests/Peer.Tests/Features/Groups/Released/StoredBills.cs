@@ -5,7 +5,8 @@ using Hhs.Groups;
 
 namespace Hhs.Peer.Tests.Groups;
 
-/// <summary>The map of <see cref="StoredClubs"/> that needs format 2: it has a decimal, a time, an order, a text, a kept history, and a rule with <c>where</c>.</summary>
+/// <summary>The map of <see cref="StoredClubs"/> that needs format 2.</summary>
+/// <remarks>It has a decimal, a time, an order, a text, a kept history, and a rule with <c>where</c>.</remarks>
 internal sealed class StoredBills(IGroup<StoredBills.Books> books)
 {
     public sealed record Bill(string Kind, decimal Amount, DateTimeOffset Booked, string Notes = "", string? Place = null);
