@@ -30,15 +30,41 @@ internal static class ReasonQuotes
     public static SettledReason? FindStaleQuote(this Literal.Map transaction, GroupItems before)
     {
         if (EqualsIn(transaction["require"]).Any(condition => QuotesOtherValue(condition, before))) return ConditionFails;
+        var stale = OperationsOn(before, transaction).Where(each => ItemConflicts.QuotesOtherValue(each.Payload, each.Item));
+        return stale.Select(each => new SettledReason.RuleFails(each.Map, GroupPayloads.KeyOf(each.Payload), ItemConflicts.Reason)).FirstOrDefault();
+    }
+
+    /// <summary>Returns a transaction without the quotes of replaced values that it can count without. An erasure may be about to remove them.</summary>
+    public static Literal.Map WithoutStaleQuotes(this Literal.Map transaction, GroupItems before)
+    {
+        if (transaction.FindStaleQuote(before) is null) return transaction;
+        var conditions = MapsOf(transaction["require"]).Select(each => WithoutStaleAlternatives(each, before) ?? each);
+        var payloads = OperationsOn(before, transaction).Select(each => ItemConflicts.ExpectingWrittenValues(each.Payload, each.Item));
+        var operations = MapsOf(transaction["ops"]).Zip(payloads, (operation, payload) => operation.With("payload", payload));
+        return transaction.With("require", new Literal.Array([.. conditions])).With("ops", new Literal.Array([.. operations]));
+    }
+
+    // Returns null if a condition cannot hold without a stale quote.
+    private static Literal.Map? WithoutStaleAlternatives(Literal.Map condition, GroupItems items)
+    {
+        if (condition["equals"] is Literal.Map) return QuotesOtherValue(condition, items) ? null : condition;
+        if (condition.Entries is not [{ Key: "allOf" or "anyOf", Value: Literal.Array parts } only]) return condition;
+        Literal[] kept = [.. MapsOf(parts).Select(part => WithoutStaleAlternatives(part, items)).OfType<Literal>()];
+        int needed = only.Key == "allOf" ? parts.Items.Length : 1;
+        return kept.Length < needed ? null : condition.With(only.Key, new Literal.Array(kept));
+    }
+
+    // Each operation comes with its item, as the earlier ones have left it.
+    private static IEnumerable<(string Map, Literal.Map Payload, Literal.Map? Item)> OperationsOn(GroupItems before, Literal.Map transaction)
+    {
         Dictionary<string, ItemMap> changed = [];
         foreach (var operation in MapsOf(transaction["ops"]))
         {
             var (map, payload) = (operation.Text("member")!, (Literal.Map)operation["payload"]!);
-            var (items, key) = (changed.GetValueOrDefault(map) ?? before[map] ?? ItemMap.Empty, GroupPayloads.KeyOf(payload));
-            if (ItemConflicts.QuotesOtherValue(payload, items[key])) return new SettledReason.RuleFails(map, key, ItemConflicts.Reason);
+            var items = changed.GetValueOrDefault(map) ?? before[map] ?? ItemMap.Empty;
+            yield return (map, payload, items[GroupPayloads.KeyOf(payload)]);
             changed[map] = items.Apply(payload, out _) ?? items;
         }
-        return null;
     }
 
     private static IEnumerable<Literal.Map> OperationsOf(OpenedWrite write) => MapsOf(write.Transaction["ops"]);

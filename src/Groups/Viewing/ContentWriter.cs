@@ -99,7 +99,17 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
         if (LocalObject.Build(command, basis.Space, basis.Version, identity, out var why) is not Literal.Map transaction)
             return new(why) { More = Explain(command, basis) };
         if (WhyUnfit(transaction) is { } malformed) return new(malformed);
-        if (basis != now && RefusalAt(now, transaction) is { } refused) return refused;
+        if (basis != now) return AddLate(transaction, now, written);
+        Add(transaction, written);
+        return null;
+    }
+
+    // Writes a transaction that was built on an earlier version.
+    private ObjectProtocol.Refused? AddLate(Literal.Map transaction, ViewFrame now, List<ContentHash> written)
+    {
+        transaction = transaction.WithoutStaleQuotes(view.Shown);
+        if (WhyUnfit(transaction) is { } unfit) return new(unfit);
+        if (RefusalAt(now, transaction) is { } refused) return refused;
         Add(transaction, written);
         return null;
     }
@@ -128,9 +138,7 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
             if (GroupTransactions.IsAmendment(transaction)) transaction = Amendment.Replacing(view.Shown.Rules, transaction, view.OwnAuthor);
             if (IsUndoneItem(known)) transaction = GroupConflicts.Overwriting(transaction, now.Settlement.Explain(id)!, now.Settlement);
             if (SettleConflicts(known, now, ref transaction) is { } unseen) return unseen;
-            if (WhyUnfit(transaction) is { } unfit) return new(unfit);
-            if (RefusalAt(now, transaction) is { } refused) return refused;
-            Add(transaction, written);
+            if (AddLate(transaction, now, written) is { } refused) return refused;
         }
         IsChangingOutbox = true;
         foreach (var each in typing?.Entries.Select(log.HashOf) ?? [id]) outbox.Dismiss(each);
@@ -152,7 +160,7 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
             if (failed.Index < renewable.Require.Count) return null;
             account = renewable;
         }
-        else if (!NeedsPresentValues(transaction, reason))
+        else if (!ItemConflicts.IsConflict(reason))
         {
             return null;
         }
@@ -165,10 +173,6 @@ internal sealed class ContentWriter(GroupView view, IOutbox outbox, SecretKey id
         transaction = GroupConflicts.Overwriting(transaction, account, now.Settlement);
         return null;
     }
-
-    // A live write can still quote a value that is gone, which an erasure may be about to remove.
-    private bool NeedsPresentValues(Literal.Map transaction, SettledReason? reason) =>
-        ItemConflicts.IsConflict(reason ?? transaction.FindStaleQuote(view.Shown));
 
     private ObjectProtocol.Refused WhyNotResolvable(ContentHash id, ViewFrame now) => now.Settlement.Explain(id) switch
     {

@@ -45,6 +45,39 @@ public sealed class ConflictReviewTests
     }
 
     [Fact]
+    public void A_write_on_an_earlier_version_quotes_no_replaced_value_if_the_item_has_the_written_one_by_now()
+    {
+        _group.Seal(Shop.Put("pen", 1));
+        var seen = _group.View.Show().Position;
+        _group.Seal(Shop.Put("pen", 2));
+
+        Assert.IsType<ObjectProtocol.Applied>(_group.Apply(new ObjectMessages.At(seen, PutCommand(2))));
+
+        var write = (Literal.Map)((Literal.Array)Assert.Single(_group.Pending).Transaction["ops"]!).Items[0];
+        Assert.Equal(Literal.Map.Of(("n", 2)), ((Literal.Map)write["payload"]!)["was"]);
+    }
+
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public void A_retry_or_a_write_on_an_earlier_version_drops_an_alternative_that_quotes_a_replaced_value(bool isRetry)
+    {
+        Literal.Map Has(int n) => SpacePayloads.Condition(Shop.Stock, "equals", Literal.Map.Of(("pen/n", n)));
+        Literal.Map AnyOf(params Literal[] parts) => Literal.Map.Of(("anyOf", new Literal.Array(parts)));
+        var ink = GroupPayloads.Put("ink", Literal.Map.Of(("n", 1)));
+        var transaction = SpacePayloads.Transact([AnyOf(Has(1), Has(2))], [(Shop.Stock, ink)], isReviewed: true);
+        _group.Seal(Shop.Put("pen", 1));
+        IObjectCommand command = new ObjectMessages.At(_group.View.Show().Position, new SpaceMessages.Write(transaction));
+        if (isRetry) command = new SpaceMessages.Write(SpacePayloads.Resolve(_group.Write(transaction), isRetried: true));
+        _group.Seal(Shop.Put("pen", 3));
+        _group.SealPending();
+        _group.Seal(Shop.Put("pen", 2));
+
+        Assert.IsType<ObjectProtocol.Applied>(_group.Apply(command));
+
+        Assert.Equal(new Literal.Array(AnyOf(Has(2))), Assert.Single(_group.Pending).Transaction["require"]);
+    }
+
+    [Fact]
     public void In_format_1_a_condition_keeps_the_other_value()
     {
         LoseAgainstBob(format: 1);
@@ -152,11 +185,9 @@ public sealed class ConflictReviewTests
         return write;
     }
 
-    private ContentHash Put(int n)
-    {
-        var put = new GroupMapMessages.Write(Shop.Stock, new MapMessages.Put([new StoredItem("pen", true, Literal.Map.Of(("n", n)))]));
-        return Assert.IsType<ObjectProtocol.Applied>(_group.Apply(put)).Entry;
-    }
+    private ContentHash Put(int n) => Assert.IsType<ObjectProtocol.Applied>(_group.Apply(PutCommand(n))).Entry;
+
+    private static GroupMapMessages.Write PutCommand(int n) => new(Shop.Stock, new MapMessages.Put([new StoredItem("pen", true, Literal.Map.Of(("n", n)))]));
 
     private string ReasonInReview() => SpaceText.Reason(Assert.Single(_group.Ask<Explanation[]>(new SpaceMessages.Review(0, 10))), id => id);
 }

@@ -38,6 +38,14 @@ internal static class ItemConflicts
     public static bool QuotesOtherValue(Literal.Map operation, Literal.Map? item) =>
         operation["was"] is Literal.Map was && NamesOf(was).Any(name => !AreSame(null, was[name]) && !AreSame(item?[name], was[name]));
 
+    /// <summary>Returns an operation whose <c>was</c> expects its own new value wherever an item has that already.</summary>
+    public static Literal.Map ExpectingWrittenValues(Literal.Map operation, Literal.Map? item)
+    {
+        if (operation["was"] is not Literal.Map was) return operation;
+        var present = NamesOf(was).Where(name => AreSame(item?[name], ValueOf(operation)[name]));
+        return operation.With("was", present.Aggregate(was, (all, name) => all.With(name, item?[name] ?? ItemMap.Null)));
+    }
+
     /// <summary>Returns an operation whose <c>was</c> names the same properties, but quotes no value.</summary>
     public static Literal.Map WithoutQuotes(Literal.Map operation) => operation["was"] is Literal.Map was
         ? operation.With("was", Literal.Map.FromPairs([.. NamesOf(was).Select(name => KeyValuePair.Create(name, ItemMap.Null))]))
