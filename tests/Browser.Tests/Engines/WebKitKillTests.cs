@@ -21,7 +21,7 @@ public sealed class WebKitKillTests
             await browser.StartWithoutDriverAsync(new(site.Address, "writer"));
             string report = await _reports.Reader.ReadAsync().AsTask().WaitAsync(Hang.Wait);
             await browser.KillAsync();
-            Assert.Equal($"{kills} intact", report);
+            Assert.True(report == $"{kills} intact", $"after {kills} kills: {report}");
         }
     }
 

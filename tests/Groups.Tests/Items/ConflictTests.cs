@@ -12,7 +12,7 @@ public sealed class ConflictTests
     [Fact]
     public void The_vectors_of_was_and_order_give_their_verdicts_and_lists()
     {
-        var vectors = Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Vectors", "group-operations.json")));
+        var vectors = ReadVectors();
         var rules = RuleBook.TryRead($"{vectors["rules"]}", out _)!;
         var start = ((Literal.Map)vectors["start"]!).Entries.ToArray().Aggregate(ItemMap.Empty, (all, item) => all.With(item.Key, (Literal.Map)item.Value));
 
@@ -27,17 +27,17 @@ public sealed class ConflictTests
             var outcome = Literal.Map.Of(("result", NameOf(verdict.Reason)), ("format", GroupTransactions.FormatOf(transaction)));
             return verdict.IsLive ? outcome.With("items", new Literal.Array([.. list])) : outcome;
         }
+    }
 
-        static Literal.Map[] MapsIn(Literal? list) => [.. ((Literal.Array)list!).Items.ToArray().Cast<Literal.Map>()];
+    [Fact]
+    public void The_vectors_of_was_in_new_rules_give_their_verdicts()
+    {
+        var vectors = (Literal.Map)ReadVectors()["amendments"]!;
+        var items = GroupItems.Empty(RuleBook.TryRead(vectors.Text("present")!, out _)!);
 
-        static string NameOf(SettledReason? reason) => reason switch
-        {
-            null => "live",
-            SettledReason.RuleFails { Reason: ItemConflicts.Reason } => "conflict",
-            SettledReason.RuleFails { Reason: RuleJudge.Misfit } => "misfit",
-            SettledReason.RuleFails => "rule",
-            _ => "inapplicable",
-        };
+        Assert.All(MapsIn(vectors["cases"]), vector => Assert.Equal(vector.Text("result"), ResultOf((Literal.Map)vector["write"]!)));
+
+        string ResultOf(Literal.Map write) => GroupItems.CheckForm(write) is null ? NameOf(items.Judge(write, Shop.Ann).Verdict.Reason) : "malformed";
     }
 
     [Fact]
@@ -218,6 +218,19 @@ public sealed class ConflictTests
         Assert.Empty(ann.Replica.History());
         Assert.Single(bob.Review);
     }
+
+    private static Literal.Map ReadVectors() => Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Vectors", "group-operations.json")));
+
+    private static Literal.Map[] MapsIn(Literal? list) => [.. ((Literal.Array)list!).Items.ToArray().Cast<Literal.Map>()];
+
+    private static string NameOf(SettledReason? reason) => reason switch
+    {
+        null => "live",
+        SettledReason.RuleFails { Reason: ItemConflicts.Reason } => "conflict",
+        SettledReason.RuleFails { Reason: RuleJudge.Misfit } => "misfit",
+        SettledReason.RuleFails => "rule",
+        _ => "inapplicable",
+    };
 
     private static Literal.Map Claim(TestNode device) =>
         GroupPayloads.Put("a", Literal.Map.Of(("by", $"{device.Person!.Id}"), ("note", ""))).With("was", Literal.Map.Empty);
