@@ -18,6 +18,7 @@ public sealed class FilesSample : Scratch
         var people = node.Map<Person>("people");
         var report = await people.ImportAsync(csv, new() { Key = "email" });
         foreach (var (line, why) in report.Problems) Console.WriteLine($"line {line}: {why}");
+        foreach (string note in report.Notes) Console.WriteLine(note);
 
         await people.ExportAsync(csv);
         var record = await people.RecordAsync();

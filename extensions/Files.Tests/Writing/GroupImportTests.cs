@@ -61,6 +61,19 @@ public sealed class GroupImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_row_that_the_app_completes_to_the_stored_item_is_unchanged()
+    {
+        var costs = await OpenAsync();
+        string file = Write("costs.csv", "key,title,amount\na,rent,1\n");
+        static Cost InCapitals(Cost cost) => cost with { Title = cost.Title.ToUpperInvariant() };
+        await costs.ImportAsync(file, null, InCapitals);
+
+        var report = await costs.ImportAsync(file, null, InCapitals);
+
+        Assert.Equal((0, 1), (report.Changed, report.Unchanged));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task Cells_follow_the_declared_types()
     {
         var costs = await OpenAsync();

@@ -245,8 +245,17 @@ internal class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions option
             CountUnchanged();
             return null;
         }
-        if (type?.Validate(ValueAfter(change)) is not { } invalidReason) return type?.Complete?.Invoke(change, ValueAfter(change)) ?? change;
+        if (type?.Validate(ValueAfter(change)) is not { } invalidReason) return Complete(change);
         RejectRow(row.Line, invalidReason);
+        return null;
+    }
+
+    // The app's function can turn a cell into the stored value, such as a name into its id.
+    private StoredItem? Complete(StoredItem change)
+    {
+        if (type?.Complete?.Invoke(change, ValueAfter(change)) is not { } completed) return change;
+        if (!_items.TryGetValue(change.Key, out var stored) || !ValueAfter(completed).Equals(ValueAfter(stored))) return completed;
+        CountUnchanged();
         return null;
     }
 
