@@ -71,11 +71,42 @@ public sealed class FieldTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         Assert.Equal(0, widths[1]);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_field_shows_a_stored_time_in_the_users_zone() =>
+        Assert.Equal(["2027-03-01T19:30", "2027-03-01T19:30", "2027-03-01T14:00", ""], await RunAsync<string[]>("""
+            const values = ['2027-03-01T14:00:00.000Z', new Date('2027-03-01T14:00:00Z'), '2027-03-01T14:00', null];
+            await draw(values.map(value => form('Save', () => {}, field('input', 'start', 'Start', { type: 'datetime-local', value }))));
+            return [...document.forms].map(({ elements }) => elements.start.value);
+            """));
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_history_shows_the_first_amount_and_time_of_an_item() =>
+        Assert.Equal(["Amount: 5.10", "Amount: 4.50", "Due: Mar 1, 2027, 7:30 PM", "Match fee"], await RunAsync<string[]>("""
+            const added = { amount: 4.5, at: 1803909600000, due: '2027-03-01T14:00:00.000Z', what: 'Match fee' };
+            const writes = [{ before: added, after: { ...added, amount: 5.1 } }, { after: added }]
+              .map(change => ({ author: 'ann', changes: [{ map: 'Fees', key: 'a', ...change }] }));
+            const rules = JSON.stringify({ maps: { Fees: { fields: { amount: 'decimal(2)' } } } });
+            const group = { rules, people: new Map(), personRow: () => '', space: { map: () => ({ history: async () => writes }) } };
+            const { itemHistory } = await import('/group-app/item-history.js');
+            const fold = await itemHistory(group, 'Fees', 'a');
+            fold.open = true;
+            await new Promise(resolve => fold.addEventListener('toggle', resolve));
+            return [...(await itemHistory(group, 'Fees', 'a')).querySelectorAll('.quote')].map(quote => quote.textContent.replace(/\s/g, ' '));
+            """));
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_refusal_of_a_value_in_the_wrong_form_names_its_field() =>
+        Assert.Equal("The group’s rules expect another kind of value for “start”.", await RunAsync<string>("""
+            const { reasonText } = await import('/group-app/sentences.js');
+            return reasonText("the item does not fit Events: the property 'start' is declared as time, but is a string");
+            """));
+
     private async Task<T> RunAsync<T>(string statements)
     {
         var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
         await using var sources = await Site.StartAsync(folder: Checkout.At("src/Tab/wwwroot"));
         await page.SetViewportAsync(new() { Width = Width, Height = Height });
+        await page.EmulateTimezoneAsync("Asia/Kolkata");
         await page.GoToAsync($"{sources.Address}blank.html");
         await page.AddStyleTagAsync(new AddTagOptions { Path = Checkout.At("src/Tab/wwwroot/group-app/style.css") });
         return await page.EvaluateFunctionAsync<T>($$"""

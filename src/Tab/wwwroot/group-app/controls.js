@@ -93,6 +93,7 @@ export function field(tag, name, label, attributes = {}) {
     return h('label', {}, h(tag, { name, ...attributes, ...state }), ' ', label);
   }
   const all = { name, 'aria-label': label, required: '', autocomplete: 'off', ...attributes };
+  if (attributes.type === 'datetime-local') Object.assign(all, { value: localTime(attributes.value) });
   const labelled = (/** @type {string} */ outer, /** @type {Child} */ control) => h(outer, { 'data-key': name }, h('small', {}, label), control);
   if (tag === 'textarea') return labelled('label.field.wide', h(tag, { rows: rowsFor(String(attributes.value ?? '')), ...all }));
   if (tag === 'select') return labelled('label.field.fitted', select(all));
@@ -150,6 +151,16 @@ function select({ options = [], ...attributes }) {
   const canBeEmpty = value === '' || attributes.required === false;
   const choices = new Set([...canBeEmpty ? [''] : [], .../** @type {unknown[]} */ (options).map(String), value]);
   return h('select', attributes, [...choices].map(choice => h('option', { value: choice, 'data-key': choice }, choice)));
+}
+
+/**
+ * A browser's field stays empty for a time with a zone, such as a stored `time`.
+ * @param {unknown} value
+ */
+function localTime(value) {
+  if (!(value instanceof Date) && !(typeof value === 'string' && value.endsWith('Z'))) return value;
+  const time = new Date(value);
+  return new Date(time.getTime() - time.getTimezoneOffset() * 60_000).toJSON()?.replace(/:[\d.]+Z$/, '');
 }
 
 /**

@@ -47,7 +47,8 @@ export async function groupTroubles(group) {
   const { access, status } = group;
   if (hasLeft(group)) return leftNotice();
   if (access === 'ended') return removalNotice(group);
-  for (const [index, { text }] of status.troubles.entries()) logTrouble(`group ${index}`, text);
+  // The sealer is away at each start, until the page has connected. A failed connection is logged by itself.
+  for (const [index, { text }] of status.troubles.filter(({ kind }) => kind !== 'sealerAway').entries()) logTrouble(`group ${index}`, text);
   const isMoving = status.troubles.length > 0 && await mustMove(group);
   const shown = status.troubles.filter(({ kind }) => !isMoving || kind !== 'behind');
   return [

@@ -3,7 +3,7 @@ import { h } from './dom.js';
 import { redraw } from './drawing.js';
 import { isEqual } from './operations.js';
 import { orderPropertyOf } from './ordering.js';
-import { propertyText, textsOf } from './summary.js';
+import { propertyText, textsOf, timeText } from './summary.js';
 
 /** @import { FinalWrite } from '../hhs.js' */
 /** @import { Group } from './group.js' */
@@ -44,13 +44,21 @@ function row(group, map, key, { author, time, changes }) {
   const { before, after } = changes.find(change => change.map === map && change.key === key) ?? {};
   const order = orderPropertyOf(group, map);
   const changed = Object.keys({ ...before, ...after }).filter(name => !isEqual(before?.[name], after?.[name]));
-  const shown = Object.fromEntries(changed.filter(name => name !== order && name !== 'by').map(name => [name, after?.[name]]));
-  const texts = before && after ? Object.keys(shown).map(name => propertyText(group, after, name)) : textsOf(group, shown);
-  const when = time && new Date(time).toLocaleString([], { dateStyle: 'medium', timeStyle: 'short' });
+
+  /** @param {string} name */
+  function textsAfter(name) {
+    if (!after || name === order || name === 'by') return [];
+    if (before) return [propertyText(group, map, after, name)];
+    // A byline's time repeats that of the addition.
+    const isFigure = name !== 'at' && ['number', 'boolean'].includes(typeof after[name]);
+    return isFigure ? [propertyText(group, map, after, name)] : textsOf(group, { [name]: after[name] });
+  }
+
+  const when = time && timeText(time);
   const verb = changed.length > 0 && changed.every(name => name === order) ? 'moved' : verbOf(before, after);
   return h('div.message', {},
     author ? group.personRow(author, [verb, when].filter(Boolean).join(' · ')) : h('small', {}, 'Earlier changes are no longer known.'),
-    texts.map(text => h('p.text.quote', { dir: 'auto' }, text)));
+    changed.flatMap(textsAfter).map(text => h('p.text.quote', { dir: 'auto' }, text)));
 }
 
 /**

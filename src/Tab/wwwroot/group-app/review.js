@@ -91,7 +91,7 @@ async function presentValues(group, [map, action, key, written]) {
   const item = action === 'put' || action === 'update' ? await group.space.map(map).get(key) : null;
   const [present, own] = /** @type {Record<string, unknown>[]} */ ([item ?? {}, written ?? {}]);
   const replaced = Object.keys(present).filter(name => (action === 'put' || name in own) && !isEqual(present[name], own[name]));
-  return replaced.map(name => propertyText(group, present, name));
+  return replaced.map(name => propertyText(group, map, present, name));
 }
 
 /**

@@ -11,6 +11,7 @@ const Reload = 'This page has lost its data. Reload it.';
 /** @type {Table} The reasons for a refused write that no app's rule has worded. */
 const Reasons = [
   [/at most 15 digits/, 'That number is too large.'],
+  [/^the item does not fit.* '(.+?)' is (declared as|required)/, 'The group’s rules expect another kind of value for “$1”.'],
   [/^the item does not fit|^The rules have no such map/, 'The group’s rules do not know this kind of entry. An owner may have to adopt new rules first.'],
   [/^no rule allows this/, 'The group’s rules do not allow this.'],
   [/^This device was removed\. The write/, 'You made this change just before you or this device left the group. Check whether the others have it.'],

@@ -7,6 +7,7 @@ const NameLengthMax = 60;
 const NamingProperties = ['title', 'name', 'question', 'subject', 'text'];
 /** A word that contains a random key, a UUID or a person's id. */
 const Key = /^(?!\w+:\/\/)\S*(\b(?=\d*[a-f])[\da-f]{12,}\b|\b\d{16}\b|[\da-f]{8}-[\da-f]{4}-|[\w+/]{43}=)\S*$/;
+const StoredTime = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/;
 
 /**
  * `texts` has what the member has written, in full, so that she can copy it.
@@ -29,6 +30,12 @@ const isKey = value => typeof value === 'string' && Key.test(value);
 
 /** @type {(value: unknown) => value is string} */
 const isText = value => typeof value === 'string' && value !== '' && !Key.test(value);
+
+/** @type {(value: unknown) => value is string} */
+const isTime = value => typeof value === 'string' && StoredTime.test(value);
+
+/** @param {string | number} time */
+export const timeText = time => new Date(time).toLocaleString([], { dateStyle: 'medium', timeStyle: 'short' });
 
 /** @param {string} identifier */
 export const wordsOf = identifier => identifier.replace(/(?<lower>[a-z])(?<upper>[A-Z])/g, '$<lower> $<upper>').replaceAll('_', ' ');
@@ -68,6 +75,7 @@ async function firstName(group, keys, ownMap) {
  */
 export function textsOf(group, item) {
   return Object.entries(item).flatMap(([property, value]) => {
+    if (isTime(value)) return [`${labelOf(property)}: ${timeText(value)}`];
     const parts = [value].flat();
     const people = parts.filter(part => part !== group.me && group.people.has(part)).map(person => group.nameOf(person));
     return [people.length > 0 ? `${labelOf(property)}: ${people.join(', ')}` : parts.filter(isText).join('\n')].filter(Boolean);
@@ -76,12 +84,14 @@ export function textsOf(group, item) {
 
 /**
  * @param {Group} group
+ * @param {string} map
  * @param {object} item
  * @param {string} property
  */
-export function propertyText(group, item, property) {
+export function propertyText(group, map, item, property) {
   const value = /** @type {Item} */ (item)[property];
-  if (typeof value === 'number') return `${labelOf(property)}: ${value}`;
+  const places = JSON.parse(group.rules).maps[map]?.fields?.[property]?.match(/^decimal\((\d)/)?.[1];
+  if (typeof value === 'number') return `${labelOf(property)}: ${places ? value.toFixed(Number(places)) : value}`;
   if (typeof value === 'boolean') return `${labelOf(property)}: ${value ? 'yes' : 'no'}`;
   return textsOf(group, { [property]: value })[0] ?? `${labelOf(property)}: ${value === undefined ? 'empty' : '…'}`;
 }

@@ -60,8 +60,8 @@ async function connectionTrouble(hhs) {
   const peers = await hhs.peers();
   const peer = peers.find(one => one.isConnected) ?? peers.find(one => one.address.startsWith(relay)) ?? peers[0];
   if (!peer?.trouble) return null;
+  if (isRefusal(peer.trouble)) return null;   // each guest meets one, and refusalNotice has those that last
   logTrouble('connection', peer.trouble);
-  if (isRefusal(peer.trouble)) return null;   // refusalNotice has it
   if (/runs an older release/.test(peer.trouble)) {
     return notice('The server needs an update', h('p', {}, 'Your changes wait until then. Tell the person who runs the site.'));
   }

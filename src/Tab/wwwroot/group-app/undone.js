@@ -52,7 +52,7 @@ async function itemTexts(group, [map, , key, lost]) {
   if (!lost) return h('p', {}, h('b', {}, `${subject} was not there, and now it is`));
   if (!present) return [h('p', {}, h('b', {}, `${subject} is gone`)), quotes(lost)];
   const changed = Object.keys({ ...present, ...lost }).filter(property => JSON.stringify(present[property]) !== JSON.stringify(valueOf(lost, property)));
-  const version = (/** @type {object} */ item) => changed.map(property => h('p.text.quote', { dir: 'auto' }, propertyText(group, item, property)));
+  const version = (/** @type {object} */ item) => changed.map(property => h('p.text.quote', { dir: 'auto' }, propertyText(group, map, item, property)));
   if (changed.length === 0) return h('p', {}, h('b', {}, `${subject} may count too few`));
   return [h('p', {}, h('b', {}, `${subject} was different`)), version(lost), h('p.hint', {}, 'Now it says:'), version(present)];
 }
