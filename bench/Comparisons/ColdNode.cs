@@ -13,7 +13,7 @@ internal static class ColdNode
     /// <summary>Fetches a set; tells the seconds that it took.</summary>
     public static async Task FetchAsync(TextWriter output, string data, string from, string id, int count)
     {
-        await using var node = await HhsNode.StartAsync(new() { DataDirectory = data, Peers = [Address(from)] });
+        await using var node = await HhsNode.StartAsync(new() { DataDirectory = data, Peers = [PeerAddress.Parse(from)] });
         long began = Stopwatch.GetTimestamp();
         var copy = await node.OpenAsync<SetHandle>(ContentHash.Parse(id));
         while ((await copy.Object.StatusAsync()).Entries <= count) await Task.Delay(5);
@@ -43,7 +43,7 @@ internal static class ColdNode
     /// <summary>Adds elements to somebody's set, one at a time; each says when it was made.</summary>
     public static async Task WriteAsync(TextWriter output, string data, string to, string id, int count)
     {
-        await using var node = await HhsNode.StartAsync(new() { DataDirectory = data, Peers = [Address(to)] });
+        await using var node = await HhsNode.StartAsync(new() { DataDirectory = data, Peers = [PeerAddress.Parse(to)] });
         var set = await node.OpenAsync<SetHandle>(ContentHash.Parse(id));
         for (int i = 0; i < count; i++)
         {
@@ -59,6 +59,4 @@ internal static class ColdNode
         await output.WriteLineAsync(string.Join(' ', figures.Append(used).Select(figure => figure.ToString("F4", CultureInfo.InvariantCulture))));
         await Console.In.ReadLineAsync();   // the other side may still want something
     }
-
-    private static PeerAddress Address(string text) => PeerAddress.TryParse(text, out var address, out string why) ? address : throw new ArgumentException(why);
 }

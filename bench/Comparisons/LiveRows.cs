@@ -85,7 +85,7 @@ internal static class LiveRows
         try
         {
             string[] words = (await server.StandardOutput.ReadLineAsync() ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
-            if (!PeerAddress.TryParse(words[^1], out var address, out string why)) throw new InvalidOperationException(why);
+            var address = PeerAddress.Parse(words[^1]);
             await using var reader = await HhsNode.StartAsync(new() { DataDirectory = bench.NewFolder(), Peers = [address] });
             await (await reader.FollowAsync<SetHandle>(id)).WhenHereAsync();
             if (libraries.Count > 0)

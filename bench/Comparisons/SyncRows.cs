@@ -36,9 +36,7 @@ internal static class SyncRows
         var start = OwnProcess.Of("Hhs.Bench", "signed-node", data, id.ToString());
         start.RedirectStandardInput = true;
         using var server = Process.Start(start)!;
-        var address = PeerAddress.TryParse((await server.StandardOutput.ReadLineAsync())!, out var from, out string why)
-            ? from
-            : throw new InvalidOperationException(why);
+        var address = PeerAddress.Parse((await server.StandardOutput.ReadLineAsync())!);
         var ours = new Figures();
         var theirs = names.Select(n => (n, new Figures())).ToArray();
         var servers = bench.Start(names);

@@ -31,9 +31,7 @@ internal static class SignedScenario
             Directory.CreateDirectory(served);
             var id = Build(Path.Combine(served, NodeActor.StoreName), count);
             using var server = Start("signed-node", served, id.ToString());
-            var address = PeerAddress.TryParse((await server.StandardOutput.ReadLineAsync())!, out var from, out string why)
-                ? from
-                : throw new InvalidOperationException(why);
+            var address = PeerAddress.Parse((await server.StandardOutput.ReadLineAsync())!);
             output.WriteLine("    bare/s  received/s  ratio   bare us  receiver us  ratio   (us of processor time a signature, an entry)");
             for (int round = 0; round <= Rounds; round++)
             {

@@ -22,9 +22,7 @@ internal sealed class PartsNode : IDisposable
         var start = OwnProcess.Of("Hhs.Bench", "parts-node", folder);
         start.RedirectStandardInput = true;
         var process = Process.Start(start)!;
-        return PeerAddress.TryParse((await process.StandardOutput.ReadLineAsync())!, out var address, out string why)
-            ? new(process, address)
-            : throw new InvalidOperationException(why);
+        return new(process, PeerAddress.Parse((await process.StandardOutput.ReadLineAsync())!));
     }
 
     /// <summary>Has it open an object, as one is that peers take part in.</summary>

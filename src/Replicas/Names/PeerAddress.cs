@@ -10,6 +10,10 @@ namespace Hhs.Actors.Mesh;
 [JsonConverter(typeof(PeerAddressConverter))]
 public sealed record PeerAddress(ContentHash KeyId, Uri Endpoint)
 {
+    /// <summary>Parses an address of the form <c>keyId@ws://host:port</c>.</summary>
+    /// <exception cref="FormatException">The text has another form.</exception>
+    public static PeerAddress Parse(string text) => TryParse(text, out var address, out string why) ? address : throw new FormatException(why);
+
     /// <summary>Parses an address of the form <c>keyId@ws://host:port</c>. On failure, returns false and a message for the user.</summary>
     public static bool TryParse(string text, out PeerAddress address, out string why)
     {

@@ -79,7 +79,7 @@ public sealed class HostProgramTests
             string? ready = await program._process.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken);
             Assert.NotNull(ready);
             string[] words = ready.Split(' ');
-            Assert.True(PeerAddress.TryParse(words[0], out var address, out string why), why);
+            var address = PeerAddress.Parse(words[0]);
             (program.Address, program.Set) = (address, ContentHash.Parse(words[1]));
             return program;
         }
