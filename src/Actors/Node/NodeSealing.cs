@@ -72,6 +72,8 @@ internal sealed class NodeSealing : IDisposable
         _warn(WaitReport.ReasonOf(Watch) is { } reason ? $"{reason} {Advice}" : "The wait is over, and the relay seals again.");
     }
 
-    private const string Advice = "'hhs relay status' shows who is missing. If the store lacks nothing, as after a planned move, run 'hhs relay resume'.";
+    private const string Advice = "'hhs relay status' shows who is missing. If the store lacks nothing, as after a planned move, run 'hhs relay resume'. "
+        + "If the relay is part of an app, stop that first. A deployed group's app has 'site.sh resume'.";
+
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromMinutes(1);
 }
