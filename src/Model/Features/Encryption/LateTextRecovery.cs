@@ -37,8 +37,8 @@ internal sealed class LateTextRecovery(PrivateObject obj, DagVersion at)
         AccessChange.Closes[] closings = [.. removalChanges.OfType<AccessChange.Closes>().Distinct()];
         Card[] guests = [.. closings.SelectMany(closing => VoidJoins(closing.Link))];
         int[] decisions = [.. persons.SelectMany(VoidDecisions).Distinct().Order()];
-        why = guests.Select(ValidateLateGuest).Concat(decisions.Select(ValidateUndo)).Concat(entries.Select(ValidateNoTextLost))
-            .Concat(persons.Select(ValidateNoGuestConfirmed)).Concat(decisions.Select(decision => ValidateNoLinkReopened(decision, closings)))
+        why = guests.Select(ValidateLateGuest).Append(ValidateNoDispute()).Concat(entries.Select(ValidateNoTextLost))
+            .Concat(decisions.Select(decision => ValidateNoLinkReopened(decision, closings)))
             .FirstOrDefault(reason => reason is not null);
         if (why is not null) return null;
 
@@ -91,31 +91,14 @@ internal sealed class LateTextRecovery(PrivateObject obj, DagVersion at)
         return $"the device {device} of the member {person} came too late by an invitation, and would read from then on: add that device first";
     }
 
-    // Returns an error if undoing the entry `decision` would give new keys to a removed person.
-    // For example, a former manager removed Bob in that entry. The entry is ignored, but it still keeps Bob from getting new keys.
-    // After the undo he would get them, although nobody has decided so.
-    private string? ValidateUndo(int decision) => obj.EntryAt(decision).Changes.OfType<AccessChange.Takes>()
-        .SelectMany(taking => PossibleNamesOf(taking.Person))
-        .Where(IsShutOut)
-        .Select(person => $"{person} gets no new keys, because a former manager removed them: add or remove that person first").FirstOrDefault();
-
-    // The repeated removal follows all joins. So it would no longer dispute those beside the first one.
-    private string? ValidateNoGuestConfirmed(string removed) => PossibleNamesOf(removed).Where(person => person != removed && IsShutOut(person))
-        .Select(person => $"{person} gets no new keys, and may be {removed} under a new name: add or remove that person first").FirstOrDefault();
+    // The plan undoes and repeats the entries that a dispute rests on. That could end it, and give keys to a person although nobody has decided so.
+    private string? ValidateNoDispute() => new MemberRoster(obj, at).ShutOutMembers
+        .Select(person => $"{person} is shut out, and could get new keys by this: add or remove that person first").FirstOrDefault();
 
     // A void closing keeps keys from its link only until it is undone.
     private string? ValidateNoLinkReopened(int decision, AccessChange.Closes[] repeated) => obj.EntryAt(decision).Changes.OfType<AccessChange.Closes>()
         .Except(repeated).Where(closing => _judge.IsOpen(closing.Link, at))
         .Select(closing => $"the invitation {closing.Link} would get keys again, although a former manager revoked it: revoke it first").FirstOrDefault();
-
-    private bool IsShutOut(string person) => _judge.OfPerson(person, at) >= Right.Read && KeyRecipient.IsRemovalVoid(obj, person, at);
-
-    // A removed person may have joined again under a new name, by any invitation that she had. An ended invitation has its own removal.
-    private IEnumerable<string> PossibleNamesOf(string person)
-    {
-        var roster = new MemberRoster(obj, at);
-        return roster.Links.Where(link => link.Id == person || roster.HoldersOf(link).Contains(person)).SelectMany(roster.GuestsOf).Prepend(person);
-    }
 
     // Returns an error if undoing the removal would hide contents that are visible now.
     // For example, Bob is removed, and concurrently revokes his laptop.

@@ -40,7 +40,7 @@ public sealed class PrivateRightsTests
     }
 
     [Theory, Trait("Category", "Long")]
-    [InlineData(10_027), InlineData(10_262)]
+    [InlineData(10_017), InlineData(10_027), InlineData(10_262), InlineData(13_894), InlineData(14_857), InlineData(14_862), InlineData(14_891)]
     public void Restoring_writes_gives_no_key_to_an_invitation_with_a_void_closing_or_to_a_disputed_guest(int seed) => Decide(seed);
 
     // Managers and guests act on earlier versions, and now and then the owner brings back late texts, or closes what is spent.
