@@ -163,6 +163,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     /// <summary>Handles a finished commit of a batch from <see cref="LocalObject.TakeUnstored"/>: notifies peers, writers and subscribers.</summary>
     public void Stored(IReadOnlyList<JournalEntry> entries)
     {
+        if (Durable.Count == 0) ReplicaStorage.BackUpRuleSet(local.Journal, Replica);
         var stored = local.MarkStored(entries);
         // Notify the peers first, because they have the highest latency.
         Do(new ObjectEffect.Gossip(new(stored, [], [])));

@@ -42,6 +42,20 @@ internal static class ReplicaStorage
         // The caller can ask for the newest release. Store that release's actual name, because the newest release changes over time.
         journal.PutSetting(StoreKeys.Original + id, Encoding.UTF8.GetBytes(OriginalVersion.Find(version).Name));
 
+    /// <summary>Saves a new object's rule set, unless that is the default. If damage takes its first entry, it then returns under the same one.</summary>
+    public static void BackUpRuleSet(IJournal journal, Replica replica)
+    {
+        if (replica.StoredRuleSetName is not { } name || name == RuleSet.Newest.Name) return;
+        try
+        {
+            SaveOriginalVersion(journal, replica.Id, name);
+        }
+        catch (JournalException)
+        {
+            // The object is stored, and its first entry has the name too.
+        }
+    }
+
     /// <summary>
     /// Saves the state that an object has computed from a long log, so that it loads faster next time. Call it only while the object is idle.
     /// </summary>

@@ -18,6 +18,7 @@ namespace Hhs.Simulation.Tests.Peers;
 /// <summary>A whole peer with its disk. It can die and start again; what it has acknowledged it must have then.</summary>
 internal sealed class HonestPeer : IListener
 {
+    private readonly HashSet<ContentHash> _failedJoins = [];
     private readonly PeerWorld _world;
     private readonly int _seed;
     private readonly TypeRegistry? _types;
@@ -215,6 +216,7 @@ internal sealed class HonestPeer : IListener
         try
         {
             if (rules is not null && !Tab.Replicas.Has(id)) ReplicaStorage.SaveOriginalVersion(Tab.Journal, id, rules.Name);
+            _failedJoins.Remove(id);
             // A real peer's KeyMaintenance loads changed private objects after a start. It needs threads, so it does not run here.
             bool staysUnloaded = UnloadsObjects && !PrivateObjects.IsPrivate(Tab.Journal, id);
             if (staysUnloaded && Tab.Replicas.Unloaded.Find(id) is not null) return;
@@ -223,6 +225,7 @@ internal sealed class HonestPeer : IListener
         }
         catch (JournalException)
         {
+            _failedJoins.Add(id);
             _world.World.After(TimeSpan.FromSeconds(1), () => { if (IsUp) Follow(id, rules); });   // the disk is full: people try again
         }
     });
@@ -269,6 +272,8 @@ internal sealed class HonestPeer : IListener
         if (!IsUp) return;
         Tab.Loop.Post(() =>
         {
+            // A failed join gives no handle. Opening the object by its id would fetch it without the invitation's rules.
+            if (_failedJoins.Contains(id)) return;
             var (open, answer) = (Tab.Replicas.GetOrOpen(id), new TaskCompletionSource<object>());
             int? before = open.Local?.Replica.Log.Count;
             open.Handle(new ObjectProtocol.Apply(command), answer);
