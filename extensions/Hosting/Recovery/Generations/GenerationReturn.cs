@@ -1,3 +1,4 @@
+using Hhs.Actors.Node;
 using Hhs.Login;
 using Hhs.Replicas;
 
@@ -79,6 +80,11 @@ internal sealed class GenerationReturn(LoginSocket socket, ILoginHost host)
         {
             for (int polls = 1; !host.Journal.Contains(id, record.LastCopied ?? id); polls++)
             {
+                if (polls > PatientPolls && HasNothingToSend(id))
+                {
+                    socket.CatchUp.Skip(name);
+                    throw HhsException.Invalid(Incomplete);
+                }
                 await host.DelayAsync(PollStep * Math.Min(polls, PollStepsMax)).On(socket.Loop);
                 if (!IsUploading(name, id)) return;
             }
@@ -96,10 +102,15 @@ internal sealed class GenerationReturn(LoginSocket socket, ILoginHost host)
 
     private bool IsUploading(string name, ContentHash id) => socket.Collections.ByName.GetValueOrDefault(name)?.Response.Objects.Contains(id) == true;
 
+    // The restore can have interrupted the device's own download of the generation. A device without any entry announces no heads.
+    private bool HasNothingToSend(ContentHash id) => socket.Progress.HeadsOf(id)?.All(head => host.Journal.Contains(id, head)) ?? true;
+
     private void ReportReturned(string name) =>
         host.Recovery.Report(RecoveryFindingKind.CollectionReturned, name, "A device has brought back a newer generation of the collection.");
 
     private const int PollStepsMax = 100;
+    private const int PatientPolls = 60;   // They take 18 seconds, and a device reports a stall after 30.
+    private const string Incomplete = "the server was restored from a backup, and waits for a device that has all of this collection: your data stays here";
     private const string Uncertain = "The history was forgotten too often, or had too many writers, to tell which writes the returned generation includes. "
         + "Writes that were made offline before the restore, and were saved after it, may be missing.";
     private static readonly TimeSpan PollStep = TimeSpan.FromMilliseconds(10);
