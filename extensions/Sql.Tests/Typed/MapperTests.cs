@@ -188,6 +188,7 @@ public sealed class MapperTests(Databases databases) : IClassFixture<Databases>
     static MapperTests()
     {
         Handle(text => Guid.Parse(text));
+        Handle(text => decimal.Parse(text, NumberStyles.Float, CultureInfo.InvariantCulture));
         Handle(text => DateTimeOffset.Parse(text, CultureInfo.InvariantCulture));
         Handle(text => TimeSpan.Parse(text, CultureInfo.InvariantCulture));
         Handle(text => DateOnly.Parse(text, CultureInfo.InvariantCulture));
@@ -203,7 +204,9 @@ public sealed class MapperTests(Databases databases) : IClassFixture<Databases>
         {
             T same => same,
             DateTime utc => (T)(object)new DateTimeOffset(utc),
-            _ => parse((string)value),
+            // .NET 11 would convert the real 3.1 to the decimal 3.1000000000000000888.
+            double real => parse(real.ToString("G15", CultureInfo.InvariantCulture)),
+            _ => parse(Convert.ToString(value, CultureInfo.InvariantCulture)!),
         };
 
         public override void SetValue(IDbDataParameter parameter, T? value) => parameter.Value =
