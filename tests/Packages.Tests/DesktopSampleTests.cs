@@ -92,10 +92,11 @@ public sealed class DesktopSampleTests(Packed packed, SharedChromium chromium)
         await packed.NewAsync("hhs-desktop", Name);
         outside.Write($"{Name}/Program.cs", File.ReadAllText(outside.At($"{Name}/Program.cs")).Replace("UsePlatformDetect()", DesktopRobot.Platform, StringComparison.Ordinal));
         outside.Write($"{Name}/Robot.cs", DesktopRobot.Source);
-        outside.Write($"{Name}/Directory.Build.targets", $"""
+        // Not every feed has Avalonia.Headless in the version of the other packages.
+        outside.Write($"{Name}/Directory.Build.targets", """
             <Project>
               <ItemGroup>
-                <PackageReference Include="Avalonia.Headless" Version="{Regex.Match(Read("Directory.Packages.props"), @"Desktop"" Version=""(.+?)""").Groups[1]}" />
+                <PackageReference Include="Avalonia.Headless" Version="12.1.6" />
               </ItemGroup>
             </Project>
             """);

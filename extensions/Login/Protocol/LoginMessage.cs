@@ -64,6 +64,9 @@ internal abstract record LoginMessage
         /// <summary>The device's copy, or null if it has none.</summary>
         public HeldCopy? Copy { get; init; }
 
+        /// <summary>Returns the keys with which a device has written to its copy.</summary>
+        public KeyId[] WritersOf(PublicKey device) => [.. Copy?.FormerWriters ?? [], (Writer ?? device).KeyId];
+
         public static Open By(string name, SecretKey writer, KeyId device) =>
             writer.KeyId == device ? new(name) : new(name, writer.PublicKey, Convert.ToHexString(writer.Sign(Claim(device))));
 
@@ -215,8 +218,7 @@ internal abstract record LoginMessage
     /// <summary>The server asks for the saved writes in a copy of the given generation that precede none of <paramref name="Heads"/>.</summary>
     public sealed record ListWrites(string Name, long Generation, Position Heads) : LoginMessage
     {
-        /// <summary>True if the device leaves out the writes that it will replay.</summary>
-        public bool SkipsOwn { get; init; }
+        public ListedAuthors Authors { get; init; }
 
         /// <summary>True if a device that lacks one of the heads must list nothing.</summary>
         public bool NeedsAllHeads { get; init; }

@@ -100,7 +100,7 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
     private async Task SendMoveAsync(LoginMessage.Open request, NameGeneration generation, ContentHash id)
     {
         var (name, copy) = (request.Name, request.Copy);
-        KeyId[] writers = [.. copy?.FormerWriters ?? [], (request.Writer ?? socket.Link.PublicKey!).KeyId];
+        var writers = request.WritersOf(socket.Link.PublicKey!);
         var heads = copy is null ? Position.Empty : _generations.LastEntriesOf(name, copy.Generation, writers);
         await socket.Link.SendAsync(new LoginMessage.Moved(name, generation.Number, id, heads) { From = copy?.Generation }).On(socket.Loop);
         if (copy is not null && FindLastWrite(name, copy.Generation, writers) is { } last) await socket.Link.SendAsync(last).On(socket.Loop);

@@ -31,13 +31,15 @@ internal sealed partial class LostWriteCollector(DeviceLink link, SocketRecovery
         var found = await link.Host.FindAsync(name).On(link.Loop);
         var fate = found.Generation.FateOf(generation);
         if (fate == CopyFate.Current && allowed != Access.None) return;
-        if (generation < _former.SettledOf(name) && !IsLostBranch(name, generation, fate)) return;
-        if (await QuestionForAsync(name, generation, fate).On(link.Loop) is not { } question) return;
 
         // A device that moves to a new generation replays its own lost writes, so it need not list them.
         // That holds only without a check, because a check can refuse the replay of a saved write.
         bool replaysOwn = fate == CopyFate.Moved && allowed == Access.Write && link.Host.RegistrationOf(name) is { IsChecked: false };
-        var reply = await questions.AskForWritesAsync(question with { SkipsOwn = replaysOwn }).On(link.Loop);
+        bool isSettled = generation < _former.SettledOf(name) && !IsLostBranch(name, generation, fate);
+        if (isSettled && (replaysOwn || fate != CopyFate.Moved)) return;
+        var question = isSettled ? QuestionForOwn(request, generation) : await QuestionForAsync(name, generation, fate).On(link.Loop);
+        if (question is null) return;
+        var reply = await questions.AskForWritesAsync(replaysOwn ? question with { Authors = ListedAuthors.Others } : question).On(link.Loop);
         List<ListedWrite> listed = [.. reply.SelectMany(part => part.Writes)];
         var lost = found.Id is { } id && question.Heads.Count == 0 ? WithoutKnown(listed, id, isSameObject: fate == CopyFate.Current) : listed;
         bool isStored = Report(name, lost, ReasonFor(fate));
@@ -47,7 +49,7 @@ internal sealed partial class LostWriteCollector(DeviceLink link, SocketRecovery
             string description = $"Saved writes may be lost without being listed, because {ReasonFor(fate)}.";
             link.Host.Recovery.Report(RecoveryFindingKind.WriteNotApplied, name, description, listedBy: UserId);
         }
-        bool isWholeCopy = fate == CopyFate.Moved && question.Heads.Count == 0 && reply is [.., { Kind: LostWritesKind.Complete }];
+        bool isWholeCopy = !isSettled && fate == CopyFate.Moved && question.Heads.Count == 0 && reply is [.., { Kind: LostWritesKind.Complete }];
         if (isWholeCopy && found.Id is { } present) ReportAbsentItems(name, listed, present);
         if (!isStored && !isErasing) throw HhsException.Invalid("the server was restored, and its report has no room for this copy: tell its operator");
         _collected.Add((name, generation));
@@ -64,6 +66,13 @@ internal sealed partial class LostWriteCollector(DeviceLink link, SocketRecovery
 
     // The generation that has come back descends from another one, so it never had this generation's writes.
     private bool IsLostBranch(string name, long generation, CopyFate fate) => fate == CopyFate.Moved && _former.IsLostBranch(name, generation);
+
+    // A server that was restored twice can have saved writes in a generation that was forgotten before. Each writer's last entries tell those apart.
+    private LoginMessage.ListWrites QuestionForOwn(LoginMessage.Open request, long generation)
+    {
+        var heads = new GenerationStore(link.Host.Journal).LastEntriesOf(request.Name, generation, request.WritersOf(link.PublicKey!));
+        return new(request.Name, generation, heads) { Authors = ListedAuthors.Own, NeedsAllHeads = true };
+    }
 
     // After a deletion, the device must be sure that the server lacked a write. Otherwise the report could keep data that the operator has erased.
     private async Task<LoginMessage.ListWrites?> QuestionForAsync(string name, long generation, CopyFate fate)
