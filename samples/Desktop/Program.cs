@@ -18,7 +18,7 @@ sealed class App : Application
 
     public override void OnFrameworkInitializationCompleted()
     {
-        var desktop = (IClassicDesktopStyleApplicationLifetime)ApplicationLifetime!;
+        if (ApplicationLifetime is not IClassicDesktopStyleApplicationLifetime desktop) return;
         string[] args = desktop.Args ?? [];
         string folder = args.FirstOrDefault() ?? DefaultFolder();
         string user = args.Length == 0 ? Environment.UserName : new DirectoryInfo(folder).Name;

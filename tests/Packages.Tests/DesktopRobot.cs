@@ -22,7 +22,9 @@ internal static class DesktopRobot
             static int _done;
             static string _shown = "";
 
-            static TodoWindow Window => (TodoWindow)((IClassicDesktopStyleApplicationLifetime)Application.Current!.ApplicationLifetime!).MainWindow!;
+            static TodoWindow Window => Application.Current!.ApplicationLifetime is IClassicDesktopStyleApplicationLifetime { MainWindow: TodoWindow window }
+                ? window
+                : throw new InvalidOperationException("the app has no window");
 
             public static AppBuilder UseRobot(this AppBuilder app) => app.UseHeadless(new()).AfterSetup(_ =>
             {
