@@ -92,11 +92,12 @@ public sealed class DesktopSampleTests(Packed packed, SharedChromium chromium)
         await packed.NewAsync("hhs-desktop", Name);
         outside.Write($"{Name}/Program.cs", File.ReadAllText(outside.At($"{Name}/Program.cs")).Replace("UsePlatformDetect()", DesktopRobot.Platform, StringComparison.Ordinal));
         outside.Write($"{Name}/Robot.cs", DesktopRobot.Source);
-        // Not every feed has Avalonia.Headless in the version of the other packages.
+        // Avalonia.Headless must have the version of the other packages, and not every feed has a newer one.
         outside.Write($"{Name}/Directory.Build.targets", """
             <Project>
               <ItemGroup>
-                <PackageReference Include="Avalonia.Headless" Version="12.1.6" />
+                <PackageReference Include="Avalonia.Headless" />
+                <PackageReference Update="Avalonia.Desktop;Avalonia.Fonts.Inter;Avalonia.Headless;Avalonia.Themes.Fluent" Version="12.1.6" />
               </ItemGroup>
             </Project>
             """);
@@ -148,7 +149,7 @@ public sealed class DesktopSampleTests(Packed packed, SharedChromium chromium)
             try
             {
                 await Eventually.Holds(() => app.HasEnded || ((now = Read()) is not null && wanted(now)), "the window's texts");
-                Assert.False(app.HasEnded);
+                if (app.HasEnded) Assert.Fail($"the app has ended with {await app.EndAsync()}");
             }
             catch (Xunit.Sdk.XunitException failure)
             {

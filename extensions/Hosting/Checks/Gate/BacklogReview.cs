@@ -83,7 +83,8 @@ internal sealed class BacklogReview
         {
             _lastEntryAt = _now();
             while (AwaitsUpload) yield return null;
-            if (!_cursor.MoveNext()) yield break;
+            // Once the key is retired, a preview would refuse each write for good. Its device replays them with a new key instead.
+            if (!Root.MayWrite() || !_cursor.MoveNext()) yield break;
             foreach (var answer in JudgeCurrent())
             {
                 if (!answer.IsCompleted) yield return answer;

@@ -22,7 +22,7 @@ internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, O
     private bool _isEarly;   // True if the app was asked before the device's earlier writes were known to be judged.
 
     /// <summary>A length of the log at which the author is known to have the right to write, or 0. It saves a query for each entry of a backlog.</summary>
-    public int MayWriteAt { get; init; }
+    public int MayWriteAt { get; set; }
 
     /// <summary>The devices' answers about their earlier writes.</summary>
     public required HeldEntries Held { get; init; }
@@ -73,6 +73,13 @@ internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, O
         return _answer;
     }
 
+    /// <summary>Returns true if the author's key may write now.</summary>
+    public bool MayWrite()
+    {
+        if (MayWriteAt != Log.Count && (bool)new WriterMessages.MayWrite(author).Answer(target, Log.FrontierVersion)) MayWriteAt = Log.Count;
+        return MayWriteAt == Log.Count;
+    }
+
     // Returns true if the app need not be asked again. A check that runs once for each write has already applied it, so its answer stays
     // even if the proposal has changed. Only a refusal of the whole entry replaces it: the key is retired, or the write is saved already.
     private bool IsAnswered(ProposedWrite proposal) =>
@@ -84,8 +91,6 @@ internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, O
         if (IsKeyRetired) return OfRetiredKey;
         return earlier.ApplyTo(check.Preview.Of(target, [.. Parts.Select(part => part.Entry)]), offer.Entry, offer.Device);
     }
-
-    private bool MayWrite() => MayWriteAt == Log.Count || (bool)new WriterMessages.MayWrite(author).Answer(target, Log.FrontierVersion);
 
     private void Ask(ProposedWrite proposal)
     {
