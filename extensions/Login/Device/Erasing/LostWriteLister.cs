@@ -63,9 +63,12 @@ internal sealed class LostWriteLister(ServerLink link, OpenObjects objects)
         var known = log.MinimalVersionOf(question.Heads.Select(head => log.TryIndex(head, out int entry) ? entry : 0).Append(0));
         return log.EntriesIn(old.Confirmed).OrderDescending()
             .Where(entry => !log.Includes(known, entry) && WriteListing.IsWrite(source, entry) && !isIgnored(entry))
-            .Where(entry => question.Authors == ListedAuthors.All || question.Authors == AuthorsOf(entry));
-
-        ListedAuthors AuthorsOf(int entry) => old.RoleOf(entry) is KeyRole.Foreign or KeyRole.Former ? ListedAuthors.Others : ListedAuthors.Own;
+            .Where(entry => question.Authors switch
+            {
+                ListedAuthors.Others => old.RoleOf(entry) is KeyRole.Foreign or KeyRole.Former,
+                ListedAuthors.Own => old.IsKeyReported(entry),
+                _ => true,
+            });
     }
 
     // Returns the saved writes that no longer count, because the restored server has revoked their keys before they were back.

@@ -103,8 +103,8 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
         }
     }
 
-    // The server's heads cover only the keys that the device has named in its request.
-    private bool IsKeyReported(int entry) =>
+    /// <summary>Returns true if the device has named an entry's key in its request. The server's heads cover only those keys.</summary>
+    public bool IsKeyReported(int entry) =>
         collection.Keys.Ids.TakeLast(LoginMessage.HeldCopy.FormerWritersMax + 1).Contains(collection.Rules.AuthorOf(source, entry));
 
     private string WriteIdOf(int entry) => collection.Rules.WriteIdOf(source, entry);
