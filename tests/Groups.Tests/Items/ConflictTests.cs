@@ -227,6 +227,7 @@ public sealed class ConflictTests
     {
         null => "live",
         SettledReason.RuleFails { Reason: ItemConflicts.Reason } => "conflict",
+        SettledReason.RuleFails rule when rule.Reason.Contains("changed the rules meanwhile", StringComparison.Ordinal) => "conflict",
         SettledReason.RuleFails { Reason: RuleJudge.Misfit } => "misfit",
         SettledReason.RuleFails => "rule",
         _ => "inapplicable",
