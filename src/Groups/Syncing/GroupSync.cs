@@ -256,6 +256,9 @@ internal sealed class GroupSync
         // A stranger's messages are limited, so a guest waits longer each time.
         if (status.HasDeclined) peer.RetryAt = _environment.Elapsed() + (RetryDelay * (next is null ? ++peer.DeclinedAsStranger : 1));
         if (peer.Status is { IsFull: true } && !status.IsFull) OfferAgain(peer);
+
+        // A peer that comes back from another line has dropped the entries that it got for this one.
+        if (peer.Known is { } before && !_logs.Roster.Has(before.Head) && _logs.Roster.Has(status.Progress.Head)) OfferAgain(peer);
         peer.Failed.Clear();
         (peer.Status, peer.Known) = (status, isOvertaken ? status.Progress with { Next = known } : status.Progress);
     }
