@@ -23,7 +23,9 @@ internal sealed class BaseChecker(GroupLogs logs, BaseLoader loader)
     /// <summary>Checks the new bases of the chapter that the device is reading.</summary>
     public void Check(Chapter chapter, GroupState start, byte[]? key)
     {
-        foreach (var sealedBase in chapter.Bases.Where(each => each.Id != loader.Origin?.Seal && NeedsCheck(each, chapter, key)))
+        // The loaded base is this device's state, but others cannot load it without its place.
+        var doubtful = chapter.Bases.Where(each => each.Id != loader.Origin?.Seal || !HasKeyPlace(each, chapter));
+        foreach (var sealedBase in doubtful.Where(each => NeedsCheck(each, chapter, key)))
         {
             if (key is null && chapter.End is null) return;
             var own = key is null ? null : Compute(start, key);

@@ -1,7 +1,7 @@
 namespace Hhs.Groups;
 
 /// <summary>Gives a device the state from which it reads: its <see cref="Origin"/>, or else the newest base. Source: docs/protocol/groups.md#bases.</summary>
-internal sealed class BaseLoader(GroupLogs logs, ChapterSeeds seeds)
+internal sealed class BaseLoader(GroupLogs logs, OwnKeys own, ChapterSeeds seeds)
 {
     private readonly HashSet<(ContentHash File, ContentHash Key)> _unreadable = [];
     private (ContentHash Seal, Request.Base? Request) _newest;
@@ -58,8 +58,9 @@ internal sealed class BaseLoader(GroupLogs logs, ChapterSeeds seeds)
         var chapter = logs.Roster.ChapterAt(logs.Roster.Bases[^1].Number);
         if (chapter.Format > GroupLimits.Format || seeds.Of(chapter) is not { Key: { } key } seed) return null;
 
-        // Only the devices that have this place would contest a false base.
-        if (!logs.Chapters.Reaches(chapter, request.KeyPlace) || _unreadable.Contains((request.File, seed.Entry))) return null;
+        // Only the devices that have this place would contest a false base. Its author needs no witness.
+        bool isTrusted = logs.Chapters.Reaches(chapter, request.KeyPlace) || own.Find(logs.Roster.Bases[^1].Author) is not null;
+        if (!isTrusted || _unreadable.Contains((request.File, seed.Entry))) return null;
         var origin = new Origin(chapter.Id, request.File, request.Digest, key, _newest.Seal);
         if (origin.TryLoad(logs.Files) is not { } state || state.Items.Format > chapter.Format)
         {

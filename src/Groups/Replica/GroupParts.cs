@@ -9,7 +9,7 @@ internal sealed class GroupParts
         Own = new(logs, environment);
         Secrets = new(logs, Own);
         Seeds = new(logs, Secrets, environment);
-        Loader = new(logs, Seeds);
+        Loader = new(logs, Own, Seeds);
         Bases = new(logs, Loader);
         Reader = new(logs, Seeds, Loader, Bases);
         Doubts = new(logs, Own);

@@ -31,6 +31,28 @@ public sealed class BaseKeyTests
     }
 
     [Fact]
+    public void A_restored_sealer_loads_her_own_base_without_its_place_and_writes_another_for_newcomers()
+    {
+        var network = TestNetwork.Started("ann1");
+        var (ann, backup) = (network.Ann, network.Ann.Store.Copy());
+        ann.Take("a");
+        TestNetwork.RequireDone(ann.Do(actions => actions.Forget()));
+        network.Wait(TimeSpan.FromMinutes(1));
+
+        // She gets the roster back, and seals the chapter's key again before its first block arrives.
+        ann.Restore(backup);
+        network.Connect(ann, network.Relay);
+        while (ann.Roster.Head.Id != network.Relay.Roster.Head.Id) Assert.True(network.DeliverOne());
+        network.Disconnect(ann);
+        ann.Resume();
+        network.Wait(TimeSpan.FromMinutes(1));
+        network.Sync(network.Relay, ann);
+
+        Assert.Equal(["a"], ann.FinalSeats.Keys);
+        Assert.Equal(["a"], network.Join("cat1").FinalSeats.Keys);
+    }
+
+    [Fact]
     public void A_false_base_with_an_invented_place_misleads_no_newcomer_and_gets_a_true_answer()
     {
         var (mia, link) = (_network.Join("mia1", Right.Manage), _network.Invite(Ann));
