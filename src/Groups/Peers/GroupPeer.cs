@@ -143,6 +143,9 @@ internal sealed class GroupPeer(PeerId id, KeyId node, Action<PeerId, byte[]> se
         foreach (var (log, records) in earlier._served) _served[log] = records;
     }
 
+    /// <summary>Makes this node decide again about the peer's line.</summary>
+    public void ReconsiderLine() => (Considered, Declined, SkippedTo) = (null, null, 0);
+
     public void Confirm(long received) => _confirmed = received;
 
     public void Send(byte[] message)

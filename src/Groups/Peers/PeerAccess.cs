@@ -9,9 +9,12 @@ internal sealed class PeerAccess(GroupLogs logs, ActiveDevices active, GroupEnvi
     public bool IsSealer(GroupPeer peer) => peer.Node == Roster.Sealer;
 
     /// <summary>Returns the sealer, or while that is not connected a chosen relay, because a relay follows the sealer's line. Otherwise null.</summary>
-    /// <remarks>A chosen device that the line lacks passes for a relay, so one with this node's roster comes first.</remarks>
+    /// <remarks>
+    /// A chosen device that the line lacks passes for a relay, so one with this node's roster comes first.
+    /// The key breaks a tie, because the order of the peers changes with each message.
+    /// </remarks>
     public GroupPeer? SealerAmong(IReadOnlyList<GroupPeer> peers) =>
-        peers.FirstOrDefault(IsSealer) ?? peers.Where(IsChosenRelay).MaxBy(peer => peer.Known?.Head == Roster.Head.Id);
+        peers.FirstOrDefault(IsSealer) ?? peers.Where(IsChosenRelay).MaxBy(peer => (peer.Known?.Head == Roster.Head.Id, peer.Node));
 
     /// <summary>A removed member's node is no relay, even if an old invitation names it, and it no longer proves its member key.</summary>
     public bool IsChosenRelay(GroupPeer peer) => !IsDevice(peer) && environment.IsChosenPeer(peer.Node) && !active.Has(peer.Node);

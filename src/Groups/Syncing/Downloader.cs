@@ -14,10 +14,12 @@ internal sealed class Downloader(
 {
     private readonly Dictionary<ContentHash, (PeerId Peer, TimeSpan At)> _refills = [];   // The peer that fills a chapter's new copy, and its last delivery.
     private (ChapterPlace? Place, TimeSpan Until) _awaited;   // How far peers have delivered a dropped chapter, and the end of the wait for more.
+    private GroupPeer? _sealer;   // The sealer or its stand-in at the last step.
 
     public void Advance(IReadOnlyList<GroupPeer> peers, IReadOnlyList<Request.Base> wanted)
     {
         var next = holdings.Next;
+        ReconsiderNewSealer(peers);
         foreach (var peer in peers.Where(peer => peer.Asked is null && peer.Known is not null && !peer.IsIgnored))
         {
             if (peer.Side is { IsKept: true } && Roster.Has(peer.Known!.Head)) peer.Side = null;
@@ -101,6 +103,14 @@ internal sealed class Downloader(
     }
 
     private Roster Roster => logs.Roster;
+
+    // This node takes seals from the sealer's stand-in that it has declined while another peer had that role.
+    private void ReconsiderNewSealer(IReadOnlyList<GroupPeer> peers)
+    {
+        var sealer = access.SealerAmong(peers);
+        if (sealer != _sealer) sealer?.ReconsiderLine();
+        _sealer = sealer;
+    }
 
     private GroupMessage? RequestFor(GroupPeer peer, Chapter next, IEnumerable<Request.Base> wanted)
     {

@@ -115,7 +115,7 @@ internal sealed class GroupSync
     {
         foreach (var peer in _peers)
         {
-            (peer.Considered, peer.Declined, peer.SkippedTo) = (null, null, 0);
+            peer.ReconsiderLine();
             peer.Failed.Clear();
         }
     }
