@@ -21,12 +21,12 @@ internal sealed record LateWrites(
     IReadOnlyList<string> SqlNonces)
 {
     /// <param name="journal">The server's store.</param>
-    /// <param name="former">The frozen object, with its generation.</param>
+    /// <param name="former">The frozen object.</param>
     /// <param name="next">The returning object. It must have the copied items.</param>
     /// <param name="record">The returning generation.</param>
     /// <param name="server">The server's key.</param>
     /// <exception cref="HhsException">Another instance has dropped an object meanwhile.</exception>
-    public static LateWrites Of(IJournal journal, (ContentHash Id, long Generation) former, ContentHash next, GenerationHistory record, SecretKey server)
+    public static LateWrites Of(IJournal journal, Source former, ContentHash next, GenerationHistory record, SecretKey server)
     {
         try
         {
@@ -36,7 +36,7 @@ internal sealed record LateWrites(
             var target = OpenCopiedItems(returning, record, payloads, stored);
             var (copiedCount, writer) = (target.Replica.Log.Count, new ReplayWriter(target, server));
             new GenerationReplay(source, new CollectionReplayRules(), new(journal, source), writer)
-                .Run(FindLate(source, former.Generation, record, server.KeyId), new HashSet<string>());
+                .Run(FindLate(source, former, record, server.KeyId), new HashSet<string>());
 
             var entries = CollectionCopy.LastEntriesOf(source, server.KeyId);
             var writers = CollectionCopy.LastTimesOf(source, server.KeyId)
@@ -65,11 +65,11 @@ internal sealed record LateWrites(
         return new(Replica.Reopen(returning.Id, index, payloads, TypeRegistry.BuiltIn, stored), payloads) { ReadsUnstored = true };
     }
 
-    private static List<int> FindLate(GuardedObject source, long generation, GenerationHistory record, KeyId server)
+    private static List<int> FindLate(GuardedObject source, Source former, GenerationHistory record, KeyId server)
     {
         var log = source.Scope.Log;
         var counts = source.Counts(log.FrontierVersion);
-        var writers = record.Forgotten.FirstOrDefault(each => each.Number == generation)?.Writers;
+        var writers = record.Forgotten.FirstOrDefault(each => each.Number == former.Generation)?.Writers;
         var reapplied = new ReappliedWrites();
         // Corrections are left out, because one can be as old as the generation's record, and would then not count as late.
         // The ignored write that a correction applies again is taken instead.
@@ -84,13 +84,16 @@ internal sealed record LateWrites(
             if (!KeyId.TryParse(source.AuthorOf(entry), out var author)) return false;
             long time = source.Scope.StampOf(entry)?.Time ?? 0;
             // The generation's record is older than the restore, so the server's own write is late if it is newer than the record.
-            // A replay with the server's key keeps its original's time. But only this class makes those, so it is always late.
-            if (author == server) return time > record.Time || WriteIds.InReplay(source.Scope.PayloadOf(entry)) is not null;
-            if (generation < record.CompleteFrom) return time > record.Time;
+            // A replay with the server's key keeps its original's time. This class has made it when the object itself came back.
+            if (author == server && WriteIds.InReplay(source.Scope.PayloadOf(entry)) is not null) time = former.ReturnTime ?? long.MaxValue;
+            if (author == server || former.Generation < record.CompleteFrom) return time > record.Time;
             if (writers?.GetValueOrDefault(author) is not { } last) return true;
             // One key's entries form a chain, and the record names the last one that was copied. If the log has that entry, all after it are late.
             // Otherwise only a device that was itself restored can have sent a later one, and the times decide.
             return log.TryVersion(last.Entries, out var copied) ? !log.Includes(copied, entry) : time > (last.Time ?? record.Time);
         }
     }
+
+    /// <summary>The object that has the late writes, its generation, and the time when that came back after an earlier restore.</summary>
+    public sealed record Source(ContentHash Id, long Generation, long? ReturnTime);
 }

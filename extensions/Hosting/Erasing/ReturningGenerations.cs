@@ -38,7 +38,11 @@ internal sealed class ReturningGenerations(IGenerationHost host)
     {
         var payloads = host.PayloadsOf(name, record.State.Origin, record.State.Number);
         // The generation's record is stored before its objects are created, because a deletion finds them by that record.
-        await host.WithStoreAsync(() => _former.AddReturning(name, record)).ConfigureAwait(false);
+        await host.WithStoreAsync(() =>
+        {
+            _former.SetReturnTime(name, record.State.Number, host.Time.GetUtcNow().ToUnixTimeMilliseconds());
+            _former.AddReturning(name, record);
+        }).ConfigureAwait(false);
         await host.CreateAsync(name, payloads).ConfigureAwait(false);
         return new(record.State, GenerationSteps.IdOf(payloads[^1]), GenerationSteps.IdOf(payloads[0]));
     }
@@ -59,7 +63,7 @@ internal sealed class ReturningGenerations(IGenerationHost host)
         LateWrites late = null!;
         await host.WithStoreAsync(() =>
         {
-            late = LateWrites.Of(host.Journal, (formerId, state.Number), next.Id, record, host.Identity);
+            late = LateWrites.Of(host.Journal, new(formerId, state.Number, _former.ReturnTimeOf(name, state.Number)), next.Id, record, host.Identity);
             _store.AddWriters(name, [new(state.Number, late.Writers)]);
             _store.AddSqlNonces(name, late.SqlNonces);
             if (late.Rejected.Count > 0) host.ReportLateWrites(name, late.Rejected);

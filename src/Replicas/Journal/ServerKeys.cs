@@ -96,6 +96,9 @@ internal static class ServerKeys
     /// <summary>NAMEHASH/GENERATION: the record of a generation that a device is bringing back.</summary>
     public const string Returning = StoreKeys.Login + "returning/";
 
+    /// <summary>NAMEHASH/GENERATION: the time in Unix milliseconds when a device began to bring that generation back.</summary>
+    public const string ReturnTime = StoreKeys.Login + "return-time/";
+
     /// <summary>NAMEHASH: the generation below which a restore has lost the last entries, and a time after them.</summary>
     public const string GenerationGap = StoreKeys.Login + "generation-gap/";
 

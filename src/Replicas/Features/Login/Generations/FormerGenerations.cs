@@ -64,6 +64,13 @@ internal sealed class FormerGenerations(IJournal journal)
 
     public void DeleteReturning(string name, long generation) => journal.PutSetting($"{ReturningPrefix(name)}{generation}", null);
 
+    /// <summary>Returns the time when a generation began to come back, in Unix milliseconds, or null if none is stored.</summary>
+    public long? ReturnTimeOf(string name, long generation) =>
+        journal.TryGetSetting(ReturnTimeKey(name, generation), out var value) ? ParseNumber(Split(value)[0]) : null;
+
+    public void SetReturnTime(string name, long generation, long time) =>
+        journal.PutSetting(ReturnTimeKey(name, generation), Encoding.UTF8.GetBytes($"{time}"));
+
     private static string[] Split(ReadOnlyMemory<byte> value) => Encoding.UTF8.GetString(value.Span).Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     private static long ParseNumber(string text) => long.Parse(text, CultureInfo.InvariantCulture);
@@ -73,6 +80,8 @@ internal sealed class FormerGenerations(IJournal journal)
     private static string LandmarksKey(string name, long generation) => $"{LandmarksPrefix(name)}{generation}";
 
     private static string ReturningPrefix(string name) => $"{ServerKeys.Returning}{GenerationStore.HashOf(name)}/";
+
+    private static string ReturnTimeKey(string name, long generation) => $"{ServerKeys.ReturnTime}{GenerationStore.HashOf(name)}/{generation}";
 
     private static string GapKey(string name) => $"{ServerKeys.GenerationGap}{GenerationStore.HashOf(name)}";
 
