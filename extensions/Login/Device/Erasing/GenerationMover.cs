@@ -156,7 +156,8 @@ internal sealed class GenerationMover(
         missing.RemoveAll(entry => old.IsCopied(entry, move.Heads));
         missing = [.. missing.Except(old.FindRepeated(missing, move.Heads))];
         // After two restores, the new generation can have the originals of this copy's replays. Without a match, only their times tell.
-        int savedCount = old.CountReplaysUpTo(missing, move.OtherBranch);
+        // A head can be such an original too, which the device has dropped when a restored server refused an earlier write.
+        int savedCount = old.CountReplaysUpTo(missing, [.. move.OtherBranch, .. move.Heads.Where(head => !source.Scope.Log.Contains(head))]);
         bool mayHaveOriginals = move.OtherBranch.Count > 0 && savedCount == 0;
         missing = missing[savedCount..];
         int uncertainCount = missing.FindLastIndex(entry => MayBeSaved(entry) && !IsNewer(entry)) + 1;

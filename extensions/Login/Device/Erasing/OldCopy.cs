@@ -49,7 +49,7 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
     }
 
     /// <summary>Returns the number of entries up to the last replay of one of the originals, or 0. A device replays its writes in their order.</summary>
-    public int CountReplaysUpTo(List<int> entries, Position originals)
+    public int CountReplaysUpTo(List<int> entries, List<ContentHash> originals)
     {
         if (originals.Count == 0) return 0;
         var ids = originals.Select(original => WriteIds.Of(Literal.Map.Empty, original)).ToHashSet();
