@@ -11,7 +11,11 @@ internal sealed class UserHelp(Club club, Random random)
     {
         if (club.Founder.Group?.Replica is not { } founder) return;
         List<ClubPeer> apart = [.. club.Members.Where(device => device.Group?.Replica.Condition.IsApart == true)];
-        if (club.WasSealerRestored && club.Sealer.Group?.Replica.Parts.Wait.IsWaiting == true) Resume();
+
+        // A restore can undo a move, so that an earlier sealer waits.
+        var sealers = club.Peers.Where(peer => peer == club.Sealer || peer.Key == founder.Roster.Sealer);
+        var waiting = sealers.FirstOrDefault(peer => peer.Group?.Replica.Parts.Wait.IsWaiting == true);
+        if (club.WasSealerRestored && waiting is not null) Resume(waiting);
         else if (club.MayFork && apart.Count > 0) EndFork(apart);
         else if (club.MayGoBack && HasLostBlocks(founder)) TakeOver("a chapter's last blocks were lost");
         else if (club.WasSealerRestored && HasLostBase(founder)) TakeOver("a base was lost with the blocks before it");
@@ -40,12 +44,12 @@ internal sealed class UserHelp(Club club, Random random)
     }
 
     // All devices are online by now. An open link, or a device that has lost its admission, is still missing.
-    private void Resume()
+    private void Resume(ClubPeer sealer)
     {
         club.Counters.Add("waits that the operator has ended");
-        club.Trace($"the operator of {club.Sealer.Name} resumes");
-        club.Sealer.Peer.Waits.Resume();
-        club.Sealer.Request(new ObjectProtocol.GetStatus());
+        club.Trace($"the operator of {sealer.Name} resumes");
+        sealer.Peer.Waits.Resume();
+        sealer.Request(new ObjectProtocol.GetStatus());
     }
 
     private void TakeOver(string cause)

@@ -79,10 +79,10 @@ internal sealed class SavedWriteCheck(ServerWorld world)
             .Any(entry => $"{target.Scope.PayloadOf(entry)}".Contains($"[\"{key}/\"]", StringComparison.Ordinal) && !isIgnored(entry));
     }
 
-    // A write that is stored together with its correction never shows in the items.
+    // A write that is stored together with its correction or removal never shows in the items.
     private bool IsBelowCorrection(LocalObject copy, OrderedDictionary<string, Literal> items, TrackedWrite write) =>
-        write is { Entry: { } entry, OverwrittenBy: { IsRemoval: false } next }
-        && (IsIn(items, next) || IsBelowCorrection(copy, items, next))
+        write is { Entry: { } entry, OverwrittenBy: { } next }
+        && (next.IsRemoval ? next.CountIn(items) > 0 && HasRemoval(copy, next.Key) : IsIn(items, next) || IsBelowCorrection(copy, items, next))
         && (copy.Replica.Log.Contains(entry) || HasReplayOf(copy, entry));
 
     private static bool HasReplayOf(LocalObject copy, ContentHash original)
