@@ -222,6 +222,9 @@ internal abstract record LoginMessage
 
         /// <summary>True if a device that lacks one of the heads must list nothing.</summary>
         public bool NeedsAllHeads { get; init; }
+
+        /// <summary>The time in Unix milliseconds before which the device must list nothing, or 0.</summary>
+        public long Since { get; init; }
     }
 
     /// <summary>A part of the device's list of the saved writes that a restored server has lost, the newest first.</summary>

@@ -125,9 +125,14 @@ internal static class LoginMessageCodec
             ["generation", var name, var record, ..] => new GenerationRecord(name, record),
             ["show-generation", var name, ..] => new ShowGeneration(name),
             ["restored", ..] => new Restored(),
-            ["list-writes", var name, var number, [>= '0' and <= '2' and var authors], var needsAll, .. var heads]
-                when ReadNumber(number) is { } generation && ReadHashes(heads) is { } hashes =>
-                new ListWrites(name, generation, Position.Of(hashes)) { Authors = (ListedAuthors)(authors - '0'), NeedsAllHeads = needsAll == "1" },
+            ["list-writes", var name, var number, [>= '0' and <= '2' and var authors], var needsAll, var time, .. var heads]
+                when ReadNumber(number) is { } generation && ReadNumber(time) is { } since && ReadHashes(heads) is { } hashes =>
+                new ListWrites(name, generation, Position.Of(hashes))
+                {
+                    Authors = (ListedAuthors)(authors - '0'),
+                    NeedsAllHeads = needsAll == "1",
+                    Since = since,
+                },
             ["lost-writes", var name, [>= '0' and <= '3' and var kind], .. var writes] => ReadLostWrites(name, (LostWritesKind)(kind - '0'), writes),
             ["saved", var name, .. var lists] => ReadSaved(name, lists),
             ["gone", var name, var why, ..] => new Gone(name, why),
@@ -245,7 +250,7 @@ internal static class LoginMessageCodec
         ShowGeneration(var name) => ["show-generation", name],
         Restored => ["restored"],
         ListWrites(var name, var generation, var heads) list =>
-            ["list-writes", name, $"{generation}", $"{(int)list.Authors}", list.NeedsAllHeads ? "1" : "0", .. heads.Select(head => $"{head}")],
+            ["list-writes", name, $"{generation}", $"{(int)list.Authors}", list.NeedsAllHeads ? "1" : "0", $"{list.Since}", .. heads.Select(head => $"{head}")],
         LostWrites(var name, var writes, var kind) =>
             ["lost-writes", name, $"{(int)kind}", .. writes.SelectMany(write => (string[])[$"{write.Entry}", write.Key, write.Json])],
         Saved(var name, var heads, var files) =>

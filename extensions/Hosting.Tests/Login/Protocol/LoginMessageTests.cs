@@ -46,7 +46,7 @@ public sealed class LoginMessageTests
             (new LoginMessage.GenerationRecord("a", "AAAA"), """["generation","a","AAAA"]"""),
             (new LoginMessage.ShowGeneration("a"), """["show-generation","a"]"""),
             (new LoginMessage.Restored(), """["restored"]"""),
-            (new LoginMessage.ListWrites("a", 5, Position.Empty) { Authors = ListedAuthors.Others }, """["list-writes","a","5","1","0"]"""),
+            (new LoginMessage.ListWrites("a", 5, Position.Empty) { Authors = ListedAuthors.Others, Since = 7 }, """["list-writes","a","5","1","0","7"]"""),
             (new LoginMessage.LostWrites("a", [new(default, "k", "1")], LostWritesKind.More), $"""["lost-writes","a","0","{default(ContentHash)}","k","1"]"""),
             (new LoginMessage.Size("boards/a", 900), """["size","boards/a","900"]"""),
             (new LoginMessage.LastWrite("boards/a", 8), """["last-write","boards/a","8"]"""),

@@ -36,8 +36,13 @@ internal sealed partial class LostWriteCollector(DeviceLink link, SocketRecovery
         // That holds only without a check, because a check can refuse the replay of a saved write.
         bool replaysOwn = fate == CopyFate.Moved && allowed == Access.Write && link.Host.RegistrationOf(name) is { IsChecked: false };
         bool isSettled = generation < _former.SettledOf(name) && !IsLostBranch(name, generation, fate);
-        if (isSettled && (replaysOwn || fate != CopyFate.Moved)) return;
-        var question = isSettled ? QuestionForOwn(request, generation) : await QuestionForAsync(name, generation, fate).On(link.Loop);
+        var question = (isSettled, fate) switch
+        {
+            (false, _) => await QuestionForAsync(name, generation, fate).On(link.Loop),
+            (true, CopyFate.Moved) when !replaysOwn => QuestionForOwn(request, generation),
+            (true, CopyFate.Gone) => QuestionForLate(name, generation, found.Generation.Origin),
+            _ => null,
+        };
         if (question is null) return;
         var reply = await questions.AskForWritesAsync(replaysOwn ? question with { Authors = ListedAuthors.Others } : question).On(link.Loop);
         List<ListedWrite> listed = [.. reply.SelectMany(part => part.Writes)];
@@ -73,6 +78,10 @@ internal sealed partial class LostWriteCollector(DeviceLink link, SocketRecovery
         var heads = new GenerationStore(link.Host.Journal).LastEntriesOf(request.Name, generation, request.WritersOf(link.PublicKey!));
         return new(request.Name, generation, heads) { Authors = ListedAuthors.Own, NeedsAllHeads = true };
     }
+
+    // It can also have saved writes in a collection that was deleted before. Older writes are erased, and must not reach the report.
+    private static LoginMessage.ListWrites QuestionForLate(string name, long generation, long deletedAt) =>
+        new(name, generation, Position.Empty) { NeedsAllHeads = true, Since = deletedAt + 1 };
 
     // After a deletion, the device must be sure that the server lacked a write. Otherwise the report could keep data that the operator has erased.
     private async Task<LoginMessage.ListWrites?> QuestionForAsync(string name, long generation, CopyFate fate)

@@ -63,6 +63,7 @@ internal sealed class LostWriteLister(ServerLink link, OpenObjects objects)
         var known = log.MinimalVersionOf(question.Heads.Select(head => log.TryIndex(head, out int entry) ? entry : 0).Append(0));
         return log.EntriesIn(old.Confirmed).OrderDescending()
             .Where(entry => !log.Includes(known, entry) && WriteListing.IsWrite(source, entry) && !isIgnored(entry))
+            .Where(entry => (source.Scope.StampOf(entry)?.Time ?? 0) >= question.Since)
             .Where(entry => question.Authors switch
             {
                 ListedAuthors.Others => old.RoleOf(entry) is KeyRole.Foreign or KeyRole.Former,
