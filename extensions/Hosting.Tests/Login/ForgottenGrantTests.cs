@@ -119,6 +119,8 @@ public sealed class ForgottenGrantTests : IDisposable
     {
         var tina = await UserDevice.LogInAsync(server, "tina", _journal);
         await Eventually.Holds(() => tina.Peer.Loop.GetAsync(() => tina.Peer.Login.Find(Board) is not { Answer.IsReceived: false }), "the server has answered");
+        // The device keeps its earlier list until the recovery has ended.
+        await Eventually.Holds(() => tina.Peer.Loop.GetAsync(() => !tina.Peer.Login.Kept.IsListed(Board)), "the board is no longer listed");
         await tina.WhenAsync(state => state is { Access: Access.None, Unsaved: > 0, Trouble: { } why } && why.Contains("restored", StringComparison.Ordinal));
         return tina;
     }
