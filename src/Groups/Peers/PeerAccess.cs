@@ -10,11 +10,11 @@ internal sealed class PeerAccess(GroupLogs logs, ActiveDevices active, GroupEnvi
 
     /// <summary>Returns the sealer, or while that is not connected a chosen relay, because a relay follows the sealer's line. Otherwise null.</summary>
     /// <remarks>
-    /// A chosen device that the line lacks passes for a relay, so one with this node's roster comes first.
+    /// A chosen device that the line lacks passes for a relay. So a guest, who shows a pass, comes last, and one with this node's roster first.
     /// The key breaks a tie, because the order of the peers changes with each message.
     /// </remarks>
-    public GroupPeer? SealerAmong(IReadOnlyList<GroupPeer> peers) =>
-        peers.FirstOrDefault(IsSealer) ?? peers.Where(IsChosenRelay).MaxBy(peer => (peer.Known?.Head == Roster.Head.Id, peer.Node));
+    public GroupPeer? SealerAmong(IReadOnlyList<GroupPeer> peers) => peers.FirstOrDefault(IsSealer)
+        ?? peers.Where(IsChosenRelay).MaxBy(peer => (peer.Status is { Passes: [] }, peer.Known?.Head == Roster.Head.Id, peer.Node));
 
     /// <summary>A removed member's node is no relay, even if an old invitation names it, and it no longer proves its member key.</summary>
     public bool IsChosenRelay(GroupPeer peer) => !IsDevice(peer) && environment.IsChosenPeer(peer.Node) && !active.Has(peer.Node);
