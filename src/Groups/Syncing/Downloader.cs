@@ -107,7 +107,7 @@ internal sealed class Downloader(
     // This node takes seals from the sealer's stand-in that it has declined while another peer had that role.
     private void ReconsiderNewSealer(IReadOnlyList<GroupPeer> peers)
     {
-        var sealer = access.SealerAmong(peers);
+        var sealer = own.IsSealer ? null : access.SealerAmong(peers);
         if (sealer != _sealer) sealer?.ReconsiderLine();
         _sealer = sealer;
     }
