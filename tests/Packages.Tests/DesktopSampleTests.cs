@@ -101,8 +101,11 @@ public sealed class DesktopSampleTests(Packed packed, SharedChromium chromium)
               </ItemGroup>
             </Project>
             """);
+        // NativeAOT of .NET 11.0.0 cannot link any program if the path of its own package has a space.
+        using var packages = new Outside("hhs-packages-");
         // Optimizing takes time, and finds no other warnings.
-        string said = await outside.DotnetAsync(Name, "publish", "-o", outside.At("apps/Desktop"), "-p:Optimize=false", "-p:DebugType=none", "-p:UseSharedCompilation=false");
+        string said = await outside.DotnetAsync(Name, "publish", "-o", outside.At("apps/Desktop"), $"-p:RestorePackagesPath={packages.Path}",
+            "-p:Optimize=false", "-p:DebugType=none", "-p:UseSharedCompilation=false");
         Assert.DoesNotContain(": warning", said, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFiles(outside.At("apps/Desktop"), "*.dll"));
     }

@@ -4,10 +4,10 @@ using System.Runtime.InteropServices;
 namespace Hhs.Packages.Tests;
 
 /// <summary>A folder outside the checkout, where programs run as on somebody else's machine. It is gone after the test.</summary>
-internal sealed class Outside : IDisposable
+/// <param name="prefix">The start of its name. By default it has a space and a letter beyond ASCII, as people's folders do.</param>
+internal sealed class Outside(string prefix = "hhs gäste ") : IDisposable
 {
-    // A space and a letter beyond ASCII: that is what people's folders are called.
-    public string Path { get; } = Directory.CreateTempSubdirectory("hhs gäste ").FullName;
+    public string Path { get; } = Directory.CreateTempSubdirectory(prefix).FullName;
 
     public static string Dotnet => System.IO.Path.Combine(DotnetRoot, "dotnet");
 
@@ -70,7 +70,7 @@ internal sealed class Outside : IDisposable
         ? folder : System.IO.Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
 
     // "dotnet test" tells its children by variables which SDK and which build they are in.
-    private static bool IsOfThisRun(string name) => Prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
+    private static bool IsOfThisRun(string name) => Prefixes.Any(each => name.StartsWith(each, StringComparison.OrdinalIgnoreCase));
 
     private static readonly string[] Prefixes = ["COREHOST_", "DOTNET_", "HHS_", "MSBUILD", "VSTEST_"];
 
