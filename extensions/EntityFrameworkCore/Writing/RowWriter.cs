@@ -134,7 +134,7 @@ internal sealed class RowWriter(DeviceWrite write, RowTable table, BatchContext 
         if (_plan is null) await cascade.FindRowsOutsideAsync().ConfigureAwait(false);
         await context.Effects.WatchAsync(cascade.Unlinked).ConfigureAwait(false);
         Remove(row);
-        await context.Saver.SaveAsync().ConfigureAwait(false);
+        await SaveDeletionAsync().ConfigureAwait(false);
         if (await cascade.HasChangedRowsOutsideAsync().ConfigureAwait(false)) throw Refuse.InUse();
         context.Kept?.KeepWithParents(row, parents);
     }
@@ -147,6 +147,18 @@ internal sealed class RowWriter(DeviceWrite write, RowTable table, BatchContext 
         }
         // EF Core throws this for a loaded child that needs its parent, and has no cascade.
         catch (InvalidOperationException)
+        {
+            throw Refuse.InUse();
+        }
+    }
+
+    private async Task SaveDeletionAsync()
+    {
+        try
+        {
+            await context.Saver.SaveAsync().ConfigureAwait(false);
+        }
+        catch (SaveFailedException error) when (DatabaseErrors.IsAboutLoadedChildren(error))
         {
             throw Refuse.InUse();
         }
