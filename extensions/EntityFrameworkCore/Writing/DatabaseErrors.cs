@@ -46,7 +46,7 @@ internal static class DatabaseErrors
     /// <summary>Returns true if the database could not convert a value, such as a member of a JSON document.</summary>
     public static bool IsInvalidValue(Exception error) => DatabaseErrorIn(error) is { } database && OfDatabase(database) == ErrorCodes.Invalid;
 
-    /// <summary>Returns true if EF Core cannot delete a row, because a loaded child needs it and has no cascade, or because the loaded rows form a cycle.</summary>
+    /// <summary>Returns true if EF Core cannot delete a row, because a loaded child needs it, or the loaded rows form a cycle.</summary>
     /// <remarks>Only the message tells these errors from a bug in the app's <c>SaveChanges</c>. EF Core does not translate it.</remarks>
     public static bool IsAboutLoadedChildren(Exception error) => error.GetBaseException() is InvalidOperationException { Message: var message }
         && (message.Contains("has been severed", StringComparison.Ordinal) || message.Contains("a circular dependency", StringComparison.Ordinal));
