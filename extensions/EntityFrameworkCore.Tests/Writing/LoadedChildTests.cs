@@ -50,7 +50,10 @@ public sealed class LoadedChildTests
         static TestEntry Moving(int id, int below) => new TestEntry().Edit($"Node:{id}", new { parentId = (string?)null }, new { parentId = $"Node:{below}" });
     }
 
-    private static Task<RowsServer<NodeDb>> StartAsync(TestDatabase database) => new RowsServer<NodeDb>(database, hhs => hhs.AddRows<NodeDb, int>("reps", rows =>
+    private static Task<RowsServer<NodeDb>> StartAsync(TestDatabase database) =>
+        new RowsServer<NodeDb>(database, hhs => hhs.AddRows<NodeDb, int>("reps", Declare)).StartAsync();
+
+    private static void Declare(RowsBuilder<NodeDb, int> rows) =>
         rows.Table(db => db.Set<Node>().Where(n => !n.IsDeleted).Select(n => Row.For(n.Owner, n)), n => new { n.IsSoft, n.ParentId })
             .CanEdit(n => n.ParentId).CanDelete().Check(async change =>
             {
@@ -58,7 +61,7 @@ public sealed class LoadedChildTests
                 if (change.Before!.LoadsAll) await change.Db.Set<Node>().LoadAsync();
                 if (change.Before.CascadesInSave) change.Db.ChangeTracker.CascadeDeleteTiming = CascadeTiming.OnSaveChanges;
                 return null;
-            }))).StartAsync();
+            });
 
     internal sealed class NodeDb(DbContextOptions<NodeDb> options) : DbContext(options)
     {
